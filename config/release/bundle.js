@@ -21,7 +21,7 @@ const HIDDEN_IMPORTS = [
 
 /** The modules of these packages have no side effects, so a command loads only those that it uses, not all that an entry point exports. */
 const WITHOUT_SIDE_EFFECTS =
-  /\/libs\/\w+\/(?:api|consul|failover|live-config|presence|recipes|registry|sdk|xds)\/dist\//;
+  /\/libs\/\w+\/(?:api|consul|failover|importers|live-config|presence|recipes|registry|sdk|serving|xds)\/dist\//;
 
 /** Matches a module's reference to a file by a path relative to the module. */
 const FILE_BESIDE = /new URL\('(\.[^']+)', import\.meta\.url\)/g;

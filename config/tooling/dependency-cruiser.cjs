@@ -18,8 +18,7 @@ const bytesHomes = anyOf(homesWhere((layer) => layer.floor === 'bytes'));
 // Test code is a spec, a fake beside it (x.fake.ts), a testing entry point, or anything under test/.
 const testCode = '(\\.(spec|fake)\\.ts$|^(libs/[^/]+|apps)/[^/]+/testing/|^test/)';
 const ENTRY_POINT =
-  '^(libs/[^/]+|apps)/[^/]+/(src/(index|internal|env|restart)|testing/index)\\.ts$|^libs/modules/live-config/src/server\\.ts$';
-const LOADS_CONFIG_SERVER = '^libs/modules/live-config/src/(server/|server\\.ts$)';
+  '^(libs/[^/]+|apps)/[^/]+/(src/(index|internal|env|restart)|testing/index)\\.ts$';
 const NEST_USERS = [
   '^(apps/|libs/api/api/src/contract/input/|libs/extensions/consul/|libs/services/nest/|libs/common/server-kit/|test/system/e2e/nest/|test/virtual/quick/|test/bench/peers/)',
   // These tests run Nest applications that take part in rollouts and evacuations.
@@ -82,12 +81,12 @@ const platformRules = platformRows.map((row, index) => ({
   to: { path: '^apps/platform/src/', pathNot: `^apps/platform/src/${anyOf(platformRows.slice(index))}/` },
 }));
 
-/** In libs/api/api, `direct/` and `remote/` both import `contract/`, and never each other. Only servers load `serving/`. */
+/** In libs/api/api, `direct/` and `remote/` both import `contract/`, and never each other. */
 const apiRules = Object.entries({
-  contract: 'direct|remote|release-wait|serving',
-  'release-wait': 'direct|remote|serving',
-  direct: 'remote|serving',
-  remote: 'direct|serving',
+  contract: 'direct|remote|release-wait',
+  'release-wait': 'direct|remote',
+  direct: 'remote',
+  remote: 'direct',
 }).map(([folder, others]) => ({
   name: `api-${folder}`,
   comment: `libs/api/api/src/${folder} must not import ${others}; see libs/api/api/README.md.`,
@@ -113,13 +112,6 @@ module.exports = {
         pathNot: '^libs/modules/live-config/src/traffic/',
       },
       to: { path: '^libs/[^/]+/(consul|mesh|xds)/' },
-    },
-    {
-      name: 'services-load-no-server',
-      comment: 'A service must not load live-config/src/server: import code from @corral/live-config/internal.',
-      severity: 'error',
-      from: { path: '^libs/[^/]+/(nest|sdk|api|live-config)/src/', pathNot: [testCode, LOADS_CONFIG_SERVER] },
-      to: { path: LOADS_CONFIG_SERVER, dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'pure-means-pure',
@@ -168,7 +160,7 @@ module.exports = {
       comment: 'The demo is written as users write: @corral/x/internal changes without notice and is not for them.',
       severity: 'error',
       from: { path: '^apps/demo/' },
-      to: { path: '^(libs/[^/]+|apps)/[^/]+/src/(internal|server)\\.ts$' },
+      to: { path: '^(libs/[^/]+|apps)/[^/]+/src/internal\\.ts$' },
     },
     {
       name: 'testing-uses-entry-points',

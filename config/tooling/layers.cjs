@@ -17,7 +17,6 @@
  * @property {string[]} [preloads] Further entry points, `src/NAME.ts`, that a program imports for their effect.
  * @property {boolean} [private]  Whether the package stays out of the registry of npm.
  * @property {boolean} [internal] Whether there is an entry point `src/internal.ts` (`@corral/x/internal`) for Corral's own packages.
- * @property {boolean} [server]   Whether there is an entry point `src/server.ts` (`@corral/x/server`) for code that no service may load.
  */
 
 /** The folders of `libs`, from the bottom. A package may import from its own wing and from those before it. */
@@ -70,19 +69,20 @@ const layers = {
   },
   probes: { floor: 'client', home: 'libs/common/probes', mayImport: [], npm: [] },
   registry: {
-    floor: 'module',
-    home: 'libs/modules/registry',
-    mayImport: ['primitives', 'model', 'client', 'recipes', 'presence', 'probes', 'timing'],
+    floor: "module",
+    home: "libs/modules/registry",
+    mayImport: ["primitives","model","client","recipes","presence","probes","timing"],
     npm: [],
     internal: true,
+    testing: true,
   },
   'live-config': {
-    floor: 'module',
-    home: 'libs/modules/live-config',
-    mayImport: ['primitives', 'model', 'client', 'recipes', 'presence', 'mesh', 'timing'],
-    npm: ['ajv', 'ajv-formats', 'diff', 'dotenv', 're2js', 'smol-toml', 'yaml'],
+    floor: "module",
+    home: "libs/modules/live-config",
+    mayImport: ["primitives","model","client","recipes","presence","mesh","timing"],
+    npm: ["ajv","ajv-formats","diff","dotenv","re2js","smol-toml","yaml"],
     internal: true,
-    server: true,
+    testing: true,
   },
   failover: {
     floor: 'module',
@@ -128,17 +128,30 @@ const layers = {
     npm: ['class-validator'],
     internal: true,
   },
+  serving: {
+    floor: "app",
+    home: "libs/api/serving",
+    mayImport: ["primitives","timing","model","client","recipes","presence","registry","live-config","failover","probes","api"],
+    npm: [],
+    testing: true,
+  },
   consul: {
     floor: "app",
     home: "libs/extensions/consul",
-    mayImport: ["primitives","client","recipes","registry","live-config","failover","api", 'timing'],
+    mayImport: ["primitives","client","recipes","registry","live-config","failover","api", 'timing', 'serving'],
     npm: ["@nestjs/common","pino"],
   },
   xds: {
     floor: "app",
     home: "libs/extensions/xds",
-    mayImport: ["primitives","client","registry","live-config","failover","mesh","api", 'timing'],
+    mayImport: ["primitives","client","registry","live-config","failover","mesh","api", 'timing', 'serving'],
     npm: ["@grpc/grpc-js","@grpc/proto-loader"],
+  },
+  importers: {
+    floor: "app",
+    home: "libs/extensions/importers",
+    mayImport: ["primitives","timing","model","client","live-config","consul"],
+    npm: ["yaml"],
   },
   sdk: {
     floor: 'app',
@@ -272,7 +285,7 @@ const layers = {
       'xds',
       'consul',
       'api',
-      'console', 'timing'],
+      'console', 'timing', 'serving', 'importers'],
     npm: [
       '@fastify/static',
       '@grpc/grpc-js',
@@ -353,20 +366,19 @@ const layers = {
       'api',
       'probes',
       'sdk',
-      'agent', 'timing', 'run'],
+      'agent', 'timing', 'run', 'importers'],
     npm: ['@bomb.sh/tab', '@commander-js/extra-typings', 'commander', 'yaml'],
   },
 };
 
-/** Any test may import these fakes, in addition to what its package's row allows. Shipping code may not. */
-const fakes = ['storage-memory', 'member'];
+/** Any test may import these stand-ins for a member and a platform, in addition to what its package's row allows. Shipping code may not. */
+const fakes = ['storage-memory', 'member', 'serving', 'importers'];
 
 /** Every import specifier of a Corral package, and the source file behind it. */
 const entryPoints = Object.fromEntries(
   Object.entries(layers).flatMap(([name, layer]) => [
     [`@corral/${name}`, `${layer.home}/src/index.ts`],
     ...(layer.internal ? [[`@corral/${name}/internal`, `${layer.home}/src/internal.ts`]] : []),
-    ...(layer.server ? [[`@corral/${name}/server`, `${layer.home}/src/server.ts`]] : []),
     ...(layer.preloads ?? []).map((entry) => [`@corral/${name}/${entry}`, `${layer.home}/src/${entry}.ts`]),
     ...(layer.testing ? [[`@corral/${name}/testing`, `${layer.home}/testing/index.ts`]] : []),
   ]),

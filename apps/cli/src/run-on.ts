@@ -1,4 +1,5 @@
 import { CommanderError } from '@commander-js/extra-typings';
+import { ImportError } from '@corral/importers';
 import { ConfigurationError } from '@corral/primitives';
 import { CommandFailedError, Exit, ExitCode, UsageError } from './command.js';
 import { programOf } from './command-line/program.js';
@@ -38,7 +39,7 @@ async function report(error: unknown, name: string, complain: (text: string) => 
     complain(error.message);
     return ExitCode.usage;
   }
-  if (error instanceof CommandFailedError || error instanceof ConfigurationError) {
+  if (error instanceof CommandFailedError || error instanceof ConfigurationError || error instanceof ImportError) {
     for (const line of error.message.split('\n')) complain(line);
     return error instanceof CommandFailedError ? error.exitCode : ExitCode.failure;
   }

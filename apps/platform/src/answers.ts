@@ -5,12 +5,12 @@ export type {
   ContenderInfo,
   Evacuation,
   EvacuationList,
-  JobList,
   EventPage,
   EventSubject,
   HoldersState,
   InstanceChanges,
   InstanceList,
+  JobList,
   NamedTraffic,
   OwnerChanges,
   OwnerView,
@@ -23,10 +23,10 @@ export type {
   TimelineEvent,
   TrafficFigures,
 } from '@corral/api';
+export type { Grant, Role } from '@corral/serving';
+export type { MeshStatus, ProxyStatus, ServicePolicy } from '@corral/xds';
 export type * from './features/admin/responses.js';
+export type { IdentityStatus } from './features/identity/identity.service.js';
 export type { InstanceState } from './features/registry/history/instance-state.js';
 export type { InstanceEvent, InstanceEvents } from './features/registry/history/service-history.js';
-export type { Grant, Role } from '@corral/api/internal';
-export type { IdentityStatus } from './features/identity/identity.service.js';
-export type { MeshStatus, ProxyStatus, ServicePolicy } from '@corral/xds';
 export type * from './features/tokens/responses.js';

@@ -1,5 +1,5 @@
 import { formatHost, offLoop } from '@corral/client/internal';
-import { LeaseKeeper } from '@corral/registry/internal';
+import { LeaseKeeper } from '@corral/serving';
 import type { INestApplication } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { RequestListener, Server } from 'node:http';
@@ -12,8 +12,8 @@ import { ConnectionBacklog } from './core/limits/connection-backlog.js';
 import { OpenConnections } from './core/limits/open-connections.js';
 import { PlatformMetrics } from './core/metrics/platform-metrics.js';
 import { PortTls } from './core/security/port-tls.js';
-import { servesDns } from './core/settings/serves-dns.js';
 import type { PlatformConfig } from './core/settings/load-platform-configuration.js';
+import { servesDns } from './core/settings/serves-dns.js';
 import { createApplication } from './create-application.js';
 import { EnsembleAccess } from './features/admin/ensemble-access.js';
 import { ProbeGuard } from './features/background/probe-guard.js';

@@ -110,7 +110,6 @@ describe.each(packages)('package %s', (name, layer) => {
     const expected = ['.', ...(layer.internal ? ['./internal'] : []), ...(layer.testing ? ['./testing'] : [])];
     expect(Object.keys(manifest.exports)).toEqual([
       ...expected,
-      ...(layer.server ? ['./server'] : []),
       ...(layer.preloads ?? []).map((entry) => `./${entry}`),
     ]);
     expect(existsSync(inRoot(`${layer.home}/src/index.ts`))).toBe(true);

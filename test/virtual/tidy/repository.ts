@@ -7,7 +7,6 @@ import { fileURLToPath } from 'node:url';
 
 /** One row of config/tooling/layers.cjs. */
 export interface Layer {
-  readonly server?: boolean;
   readonly preloads?: readonly string[];
   readonly floor: 'pure' | 'bytes' | 'io' | 'shell' | 'client' | 'module' | 'nest' | 'app';
   readonly home: string;

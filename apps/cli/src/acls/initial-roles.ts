@@ -2,7 +2,7 @@ import { Client } from '@corral/client';
 import { type CoordinatorConfig, type StartCompanion, stdoutLineLogger } from '@corral/coordinator';
 import { describeError, silentLogger } from '@corral/primitives';
 import { HostClock, keepTrying } from '@corral/timing';
-import { readTextFile } from '../config-import/read-text-file.js';
+import { readTextFile } from '../read-text-file.js';
 import { readAccessFile } from './access-file.js';
 import { closeNewTree } from './change-acls.js';
 

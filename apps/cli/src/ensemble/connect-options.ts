@@ -3,8 +3,8 @@ import { parseCredentials } from '@corral/client/internal';
 import { silentLogger } from '@corral/primitives';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import { UsageError } from '../command.js';
-import { readTextFile } from '../config-import/read-text-file.js';
 import { hostOf } from '../host/system-host.js';
+import { readTextFile } from '../read-text-file.js';
 import { type ConnectionOptions, variablesOf } from './connection-options.js';
 
 /** What the options say, or the environment where they are silent. @throws UsageError, CommandFailedError if a file cannot be read */

@@ -3,13 +3,12 @@
  * The platform binds each member to its class or function of the same purpose, where the member is documented.
  */
 import type { ProblemError } from '@corral/api';
-import type { ChangeListener } from '@corral/api/internal';
 import type { Client } from '@corral/client';
 import type { KeyRing, Scope } from '@corral/live-config';
-import type { HostedConnection } from '@corral/live-config/server';
 import type { Logger as LibraryLogger } from '@corral/primitives';
 import type { InstanceSpec, ServiceInstance } from '@corral/registry';
 import type { Probe } from '@corral/registry/internal';
+import type { ChangeListener, HostedConnection } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import type { Logger } from 'pino';
 import type { ConsulCall, HttpTransport } from './http/consul-call.js';

@@ -1,7 +1,7 @@
 import type { ProblemError } from '@corral/api';
-import type { ChangeListener } from '@corral/api/internal';
 import type { Scope } from '@corral/live-config';
 import type { InstanceIdentity } from '@corral/live-config/internal';
+import type { ChangeListener } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 
 /** The platform's feed of the traffic documents that one proxy is to see. */

@@ -1,7 +1,7 @@
-import { authorize, type Caller, invalidField, ownerOf, type Requester } from '@corral/api/internal';
+import { invalidField } from '@corral/api/internal';
 import { TRAFFIC_APPLICATION } from '@corral/live-config/internal';
-import type { SessionlessSubscribers } from '@corral/live-config/server';
 import { DENY_ALL } from '@corral/mesh';
+import { authorize, type Caller, ownerOf, type Requester, type SessionlessSubscribers } from '@corral/serving';
 import { unlessAborted } from '@corral/timing';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { MeshGroups } from './endpoints/mesh-groups.js';

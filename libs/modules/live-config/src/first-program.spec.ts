@@ -1,6 +1,6 @@
-import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
-import { ConfigStage } from './config-stage.fake.js';
+import { ConfigStage } from '@corral/live-config/testing';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { ConflictError, InvalidInputError, ParseError } from './errors.js';
 import { publish, type PublishDocumentOptions } from './store/publishing/publish.js';
 import { subscribe } from './subscription/subscribe.js';

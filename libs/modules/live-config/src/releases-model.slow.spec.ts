@@ -2,10 +2,10 @@
  * Random publishes, rollouts, rollbacks, failing handlers, restarts and killed platforms on three members. Whenever the system has
  * settled, what Corral reports is what the instances run. `MODEL_SEED` and `MODEL_SEEDS` choose other runs.
  */
-import { expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { seeded } from '@corral/client/testing';
-import { ConfigStage, SCOPE } from './config-stage.fake.js';
+import { ConfigStage, SCOPE } from '@corral/live-config/testing';
+import { expect, it } from '@jest/globals';
 import { RolloutController } from './rollout/controller.js';
 import { createGates } from './rollout/gates.js';
 import type { ConfigStore } from './store/config-store.js';

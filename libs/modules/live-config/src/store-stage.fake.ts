@@ -1,6 +1,6 @@
-import { beforeEach } from '@jest/globals';
 import type { Client } from '@corral/client';
-import { ConfigStage } from './config-stage.fake.js';
+import { ConfigStage } from '@corral/live-config/testing';
+import { beforeEach } from '@jest/globals';
 import type { ConfigStore } from './store/config-store.js';
 
 /** New before each test of the file that imports them: a stage, a client, and a store on it. */

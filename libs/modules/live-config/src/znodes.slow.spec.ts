@@ -1,17 +1,17 @@
 /** Every znode that this package keeps is listed in its README, and may be damaged: subscribers keep what they have, and releases go on. */
-import { randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
 import { offLoopWork } from '@corral/client/internal';
 import { DAMAGES, damageZnode, listedZnodes, znodesFrom } from '@corral/client/testing';
-import { ConfigStage, SCOPE } from './config-stage.fake.js';
+import { SpringMirror } from '@corral/importers';
+import { ConfigStage, SCOPE } from '@corral/live-config/testing';
+import type { SessionlessSubscribers } from '@corral/serving';
+import { testHost } from '@corral/serving/testing';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { limits } from './limits.js';
 import { CALLER } from './policy/identity.js';
 import { RolloutController } from './rollout/controller.js';
-import type { SessionlessSubscribers } from './server/sessionless/sessionless-subscribers.js';
-import { testHost } from './server/sessionless/test-host.fake.js';
-import { SpringMirror } from './spring/spring-mirror.js';
 import type { ConfigStore } from './store/config-store.js';
 import type { ConfigSubscription } from './subscription/config-subscription.js';
 import type { ConfigSnapshot } from './subscription/types.js';

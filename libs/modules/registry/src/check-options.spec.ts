@@ -1,8 +1,8 @@
+import { RegistryStage } from '@corral/registry/testing';
 import { describe, expect, it } from '@jest/globals';
-import { checkSelfPreservation, checkPoolOptions } from './check-options.js';
+import { checkPoolOptions, checkSelfPreservation } from './check-options.js';
 import { InvalidInstanceError } from './errors.js';
 import { Registry } from './registry.js';
-import { RegistryStage } from './registry-stage.fake.js';
 import type { PoolOptions, RegistryOptions } from './types.js';
 
 function fault(run: () => unknown): string {

@@ -1,9 +1,76 @@
 /** These exports are for Corral's own packages, and may change in any release. */
 
-export { readServices } from './watch/watch-services.js';
-export { preferRegion, regionOf } from './instance/region.js';
+export { CHECK_USER_AGENT } from '@corral/probes';
+export { Reach } from '@corral/recipes/internal';
+export { type PresentCaller, readPresent } from './callers/announcements.js';
+export { type CallerAnswer, type CallerEvidence, type CallerRow, NO_ANSWER } from './callers/answers.js';
+export { awaitDrain } from './callers/await-drain.js';
+export { sumEdges } from './callers/caller-surveys.js';
+export { checkCaller } from './callers/check-caller.js';
+export {
+  blindStopMs,
+  earliestIdleStopMs,
+  hasOnlyConnections,
+  lastCallMs,
+  LATE_CALL_MS,
+} from './callers/drain-timing.js';
+export { type CallerQuestion, type CallerRelay, type LocalCaller, PLAIN_WATCH } from './callers/local-callers.js';
+export { PoolCaller, SET_ASIDE_MAX } from './callers/pool-caller.js';
+export { reportActivity } from './callers/report-activity.js';
+export { namesOf as callerNames } from './callers/tally.js';
+export {
+  type CallerUsage,
+  describeSelector,
+  type DnsFilter,
+  type InstanceSelector,
+  isSelected,
+  matchesDnsFilter,
+  usageOf,
+} from './callers/usage.js';
+export { checkLocalCopy, checkPoolOptions } from './check-options.js';
+export { whole as checkWholeField, whole } from './check-value.js';
+export { CheckLeases } from './checks/check-leases.js';
+export { CheckReports, storeReport } from './checks/check-reports.js';
+export {
+  allChecks,
+  hasChecks,
+  isSignOfLife,
+  lapsedResult,
+  periodMsOf,
+  PROBE_DEFAULTS,
+  RESULT_AGE_MS_MAX,
+  resultNamed,
+  resultOf,
+  type StoredResult,
+  timesItself,
+  type TtlCheck,
+  ttlOf,
+} from './checks/check-results.js';
+export { writeHostState, writeResult, writeSummary } from './checks/write-result.js';
+export {
+  hasHostAnswered,
+  hasPortAccepted,
+  type HealthRecord,
+  healthRecordIn,
+  healthWithoutCopies,
+  storedResults,
+  subjectOf,
+  withRecord,
+} from './health/health-record.js';
+export { type HostOutcome, hostPortOf, HostProbes, isRefusal } from './health/host-probes.js';
+export { networkProbes } from './health/network-probes.js';
+export {
+  CheckDeniedError,
+  portOf,
+  type Probe,
+  type Probes,
+  type ProbeTarget,
+  withProbeDeadline,
+} from './health/probe.js';
+export { availabilityIn, processOf } from './instance/availability-record.js';
 export { ADDRESS_RULE, isAddress } from './instance/check-address.js';
 export {
+  checkGrace,
   checkInstanceId,
   checkInstanceSpec,
   checkServiceName,
@@ -11,11 +78,6 @@ export {
   isTag,
   TAG_RULE,
 } from './instance/check-instance.js';
-export { whole as checkWholeField } from './check-value.js';
-export { CheckReports, storeReport } from './checks/check-reports.js';
-export { allChecks, hasChecks, isSignOfLife, periodMsOf, type StoredResult } from './checks/check-results.js';
-export { InstanceChecks } from './checks/instance-checks.js';
-export { writeResult } from './checks/write-result.js';
 export { CHECK_METHODS, checkHeaders, HIDDEN_HEADER } from './instance/check-request.js';
 export {
   CONSUL_EXTRAS,
@@ -38,84 +100,46 @@ export {
   consulWeightOf,
   escapeConsulId,
   fromConsulLabels,
+  hasWatchedHost,
   isInMaintenance,
 } from './instance/consul-fields.js';
-export {
-  hasHostAnswered,
-  healthRecordIn,
-  healthWithoutCopies,
-  storedResults,
-  subjectOf,
-  withRecord,
-} from './health/health-record.js';
-export { availabilityIn } from './instance/availability-record.js';
 export { decodeInstance, type RegisteredInstance } from './instance/curator-json.js';
-export { decodeVanishedRecord } from './self-preservation/vanished-record.js';
-export { AllServices } from './platform/all-services.js';
-export { listPlatforms } from './platform/platform-list.js';
-export type { OperatorChange } from './instance/operator-change.js';
-export { applyEvacuations, changeAvailability } from './lease/change-availability.js';
 export { takesWork } from './instance/instance.js';
-export { isHttpsPort, isPortName, namedPort, PORT_NAME_RULE } from './instance/named-ports.js';
 export { limits } from './instance/limits.js';
-export { type Changer, type GrantOptions, LeaseKeeper } from './lease/lease-keeper.js';
-export { decodeLeaseRecord } from './lease/lease-record.js';
-export { isLeasedInstance } from './lease/replacement.js';
-export type { RegistrationRef } from './lease/listed-leases.js';
-export { HealthChecker } from './health/health-checker.js';
-export { hostPortOf, HostProbes, isRefusal } from './health/host-probes.js';
-export { networkProbes } from './health/network-probes.js';
-export {
-  CheckDeniedError,
-  portOf,
-  type Probe,
-  type Probes,
-  type ProbeTarget,
-  withProbeDeadline,
-} from './health/probe.js';
-export { VanishedInstanceProber } from './self-preservation/vanished-instance-prober.js';
-export { checkInstanceFields, FOREIGN_INSTANCE_FIELDS } from './option-names.js';
-export { Layout } from './layout.js';
-export { type CallerAnswer, type CallerEvidence, type CallerRow, NO_ANSWER } from './callers/answers.js';
-export { awaitDrain } from './callers/await-drain.js';
-export {
-  blindStopMs,
-  earliestIdleStopMs,
-  hasOnlyConnections,
-  lastCallMs,
-  LATE_CALL_MS,
-} from './callers/drain-timing.js';
-export { sumEdges } from './callers/caller-surveys.js';
-export { type CallerQuestion, type CallerRelay, type LocalCaller, PLAIN_WATCH } from './callers/local-callers.js';
-export { type PresentCaller, readPresent } from './callers/announcements.js';
-export { namesOf as callerNames } from './callers/tally.js';
-export { drainedPlaceIn, isEvacuated } from './registration/evacuated.js';
+export { isHttpsPort, isPortName, namedPort, PORT_NAME_RULE, portFor } from './instance/named-ports.js';
+export { isOfferedAt } from './instance/offered.js';
+export type { OperatorChange } from './instance/operator-change.js';
+export { hasSingleStatus, type Override, ownStatusOf, withOverride } from './instance/override.js';
 export { hostIn, LOCAL_NAMES, type Located, Place } from './instance/place.js';
-export { reportActivity } from './callers/report-activity.js';
-export { ownStatusOf } from './instance/override.js';
-export { CHECK_USER_AGENT } from '@corral/probes';
+export { inRegion, preferRegion, regionOf } from './instance/region.js';
+export { Layout } from './layout.js';
+export { applyEvacuations, changeAvailability } from './lease/change-availability.js';
+export { isOfAnother, LeaseOwners, type TokenNames } from './lease/lease-owners.js';
 export {
-  type CallerUsage,
-  describeSelector,
-  type InstanceSelector,
-  isSelected,
-  type DnsFilter,
-  matchesDnsFilter,
-  usageOf,
-} from './callers/usage.js';
-export { checkCaller } from './callers/check-caller.js';
-export { PoolCaller, SET_ASIDE_MAX } from './callers/pool-caller.js';
-export { checkLocalCopy, checkPoolOptions } from './check-options.js';
-export { inRegion } from './instance/region.js';
+  changedFields,
+  changedRecord,
+  checkTtl,
+  decodeLeaseRecord,
+  encodeLeaseRecord,
+  isLeaseId,
+  leaseOf,
+  type LeaseRecord,
+} from './lease/lease-record.js';
+export { LeaseWrites, type WriteOutcome } from './lease/lease-writes.js';
+export { isLeasedInstance, leaseIdIn } from './lease/replacement.js';
 export { InstanceCopies } from './local-copy/instance-copies.js';
-export { checkOptionNames as checkRegistryOptionNames, REGISTRY_OPTIONS } from './option-names.js';
-export { type InstanceSource, ViewPool } from './pool/instance-pool.js';
-export { SharedPools } from './pool/shared-pools.js';
-export { type DrainDependencies, drainRegistration } from './registration/drain-registration.js';
-export { withOwnStatus } from './registration/patched-status.js';
+export {
+  checkInstanceFields,
+  checkOptionNames as checkRegistryOptionNames,
+  FOREIGN_INSTANCE_FIELDS,
+  REGISTRY_OPTIONS,
+} from './option-names.js';
+export { listPlatforms } from './platform/platform-list.js';
+export { removeRecord, writeRecord } from './platform/write-record.js';
 export { attemptHttp, MISDIRECTED } from './pool/attempt-http.js';
 export { CONNECT_MS_MAX } from './pool/connect-limit.js';
-export { portFor } from './instance/named-ports.js';
+export { type InstanceSource, ViewPool } from './pool/instance-pool.js';
+export { SharedPools } from './pool/shared-pools.js';
 export {
   type Attempt,
   type AttemptLimits,
@@ -124,5 +148,10 @@ export {
   NO_VERDICT,
   tryInstances,
 } from './pool/try-instances.js';
-export { isOfferedAt } from './instance/offered.js';
-export { Reach } from '@corral/recipes/internal';
+export { type DrainDependencies, drainRegistration } from './registration/drain-registration.js';
+export { drainedPlaceIn, isEvacuated } from './registration/evacuated.js';
+export { newInstance } from './registration/new-instance.js';
+export { withOwnStatus } from './registration/patched-status.js';
+export { endOverride, readAvailability, removeAvailability } from './registration/stored-availability.js';
+export { decodeVanishedRecord, encodeVanishedRecord, verdictOf } from './self-preservation/vanished-record.js';
+export { readServices } from './watch/watch-services.js';

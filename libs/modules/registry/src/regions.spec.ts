@@ -1,6 +1,6 @@
+import { collect, RegistryStage } from '@corral/registry/testing';
 import { describe, expect, it } from '@jest/globals';
 import type { ServiceInstance } from './instance/instance.js';
-import { collect, RegistryStage } from './registry-stage.fake.js';
 import { REJOIN_GRACE_MS } from './self-preservation/rejoin-grace.js';
 
 const web = { service: 'web', address: '127.0.0.1', port: 80 };

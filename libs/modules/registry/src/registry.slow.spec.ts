@@ -1,6 +1,6 @@
+import { type Actor, collect, RegistryStage } from '@corral/registry/testing';
 import { describe, expect, it } from '@jest/globals';
 import { NoInstanceError, RegistryClosedError } from './errors.js';
-import { type Actor, collect, RegistryStage } from './registry-stage.fake.js';
 import type { BadInstance, ServiceUpdate } from './watch/service-update.js';
 
 const web = (id: string): { service: string; id: string; address: string; port: number } => ({

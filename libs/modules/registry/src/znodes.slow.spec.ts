@@ -1,13 +1,11 @@
 /** Every znode that this package keeps is listed in its README, and may be damaged: consumers keep their instances, and registrations go on. */
-import { readFileSync } from 'node:fs';
-import { beforeEach, describe, expect, it } from '@jest/globals';
 import { DAMAGES, damageZnode, listedZnodes, znodesFrom } from '@corral/client/testing';
+import { type Actor, collect, RegistryStage } from '@corral/registry/testing';
+import { HealthChecker, LeaseKeeper, VanishedInstanceProber } from '@corral/serving';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { readFileSync } from 'node:fs';
 import { LeaseNotFoundError } from './errors.js';
-import { HealthChecker } from './health/health-checker.js';
-import { VanishedInstanceProber } from './self-preservation/vanished-instance-prober.js';
 import { changeAvailability } from './lease/change-availability.js';
-import { LeaseKeeper } from './lease/lease-keeper.js';
-import { type Actor, collect, RegistryStage } from './registry-stage.fake.js';
 
 const LISTED = listedZnodes(readFileSync(new URL('../README.md', import.meta.url), 'utf8'), 'Registry znodes');
 const TTL_MS = 600_000;

@@ -1,7 +1,7 @@
 /** One document, read by Spring Boot, by java.util.Properties and through Corral. */
 import type { Client } from '@corral/client';
+import { SpringView } from '@corral/importers';
 import { ConfigStore, type ConfigTree, LiveConfigError } from '@corral/live-config';
-import { SpringView } from '@corral/live-config/internal';
 import { TestProcess } from '../../../harness/test-process.js';
 import { compileJava, javaCommand, mavenClassPath } from '../foreign/support/java.js';
 import type { FileDocument } from './documents.js';

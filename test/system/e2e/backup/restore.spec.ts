@@ -1,15 +1,15 @@
 /** What applications see after a restore: tokens, release numbers, queues and leases. */
+import { Client } from '@corral/client';
+import { publish, subscribe } from '@corral/live-config';
+import { GrantLeases } from '@corral/presence';
+import { Mutex, Queue } from '@corral/recipes';
+import { EventLog } from '@corral/recipes/internal';
+import { Registry } from '@corral/registry';
+import { LeaseKeeper } from '@corral/serving';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { Client } from '@corral/client';
-import { publish, subscribe } from '@corral/live-config';
-import { Mutex, Queue } from '@corral/recipes';
-import { GrantLeases } from '@corral/presence';
-import { EventLog } from '@corral/recipes/internal';
-import { Registry } from '@corral/registry';
-import { LeaseKeeper } from '@corral/registry/internal';
 import { RunningProgram, type RunningServer, startCorral } from '../../../harness/index.js';
 import { until } from '../../../harness/until.js';
 import { ANY_PORTS, PlatformProcess } from '../platform/platform-process.js';

@@ -2,9 +2,9 @@
 import { Client } from '@corral/client';
 import { Failover, FailoverGroup } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
-import { SessionlessSubscribers } from '@corral/live-config/server';
 import { formatSessionId } from '@corral/primitives';
 import { Registry } from '@corral/registry';
+import { SessionlessSubscribers } from '@corral/serving';
 import { ShardGroup, ShardWorker } from '@corral/sharding';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,9 +1,8 @@
 /** These tests count what clients send while platforms fail and return, and show when a starting platform lets them in. */
 import { remoteApi } from '@corral/api';
-import { SessionlessSubscribers } from '@corral/live-config/server';
 import { PlatformClient } from '@corral/platform-client';
 import { silentLogger } from '@corral/primitives';
-import { LeaseKeeper } from '@corral/registry/internal';
+import { LeaseKeeper, SessionlessSubscribers } from '@corral/serving';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { TwoPlatforms } from '../support/two-platforms.js';
 import { fleetOf } from './subscriber-fleet.js';

@@ -1,8 +1,8 @@
 /** Each mutant takes one rule out of the product. */
 import { Client } from '@corral/client';
-import { TreeCache } from '@corral/recipes';
 import { GrantLeases, LeaseClock, Presence } from '@corral/presence';
-import { InstanceChecks, LeaseKeeper } from '@corral/registry/internal';
+import { TreeCache } from '@corral/recipes';
+import { InstanceChecks, LeaseKeeper } from '@corral/serving';
 import { type Mutant, replacing } from './mutant.js';
 
 const AVAILABILITIES = '/corral/registry/availability';

@@ -9,7 +9,7 @@ import {
   StageJudge,
   Subscribers,
 } from '@corral/live-config/internal';
-import { type Arrival, SessionlessSubscribers } from '@corral/live-config/server';
+import { type Arrival, SessionlessSubscribers } from '@corral/serving';
 import { type Mutant, type Mutation, replacing, together } from './mutant.js';
 
 type Step = StageJudge['step'];

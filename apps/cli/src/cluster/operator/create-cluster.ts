@@ -1,13 +1,13 @@
 import { makeToken } from '@corral/platform/internal';
 import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { explainBackupError } from '../../backup/run-restore.js';
-import { writeDataDirectory } from '../../backup/restore-data-directory.js';
 import { resolveBackup } from '../../backup/dated-backups.js';
+import { writeDataDirectory } from '../../backup/restore-data-directory.js';
 import type { RevokedTokens } from '../../backup/revoked-tokens.js';
+import { explainBackupError } from '../../backup/run-restore.js';
 import { CommandFailedError } from '../../command.js';
-import { readTextFile } from '../../config-import/read-text-file.js';
 import { tokensYaml } from '../../production/production-files.js';
+import { readTextFile } from '../../read-text-file.js';
 import { nextAuthority } from '../authority.js';
 import { isServing } from '../change-members.js';
 import { CLUSTER_PATH, openRecord, sealRecord } from '../cluster-store.js';

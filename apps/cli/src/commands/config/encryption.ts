@@ -1,11 +1,11 @@
 import { type Command, Option } from '@commander-js/extra-typings';
 import type { ConfigApi } from '@corral/api';
+import { FORMATS, sourceFormatOf } from '@corral/importers';
 import type { Scope } from '@corral/live-config';
 import { checkScope, describeScope } from '@corral/live-config/internal';
 import { writeFileSync } from 'node:fs';
-import { Exit, ExitCode, UsageError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
-import { FORMATS, sourceFormatOf } from '../../config-import/format-of.js';
+import { Exit, ExitCode, UsageError } from '../../command.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { problemIn } from '../../platform/with-api.js';

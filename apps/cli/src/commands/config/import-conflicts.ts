@@ -1,7 +1,13 @@
-import { differingNames, describeScope, documentId, levelsOf } from '@corral/live-config/internal';
-import { describeView, effectiveValues, type ParsedDocument } from '../../config-import/effective-values.js';
-import { notPreserved, type Preserved } from '../../config-import/preserve-values.js';
-import { noteOn, some } from '../../config-import/source.js';
+import {
+  describeView,
+  effectiveValues,
+  noteOn,
+  notPreserved,
+  type ParsedDocument,
+  type Preserved,
+  some,
+} from '@corral/importers';
+import { describeScope, differingNames, documentId, levelsOf } from '@corral/live-config/internal';
 import type { StoredScopes } from './stored-scopes.js';
 
 /**

@@ -1,17 +1,26 @@
 import { type Command, Option } from '@commander-js/extra-typings';
 import { encodeKeyTable, KEY_TABLE, placeOfKey, scopeOfKey } from '@corral/consul';
+import {
+  CONSUL_FORMATS,
+  type ConsulOptions,
+  type Conversion,
+  convertKeys,
+  editedDocuments,
+  editsFor,
+  type ExportedKey,
+  type ImportedDocument,
+  keysByScope,
+  type PresentScope,
+  readExports,
+  readFiles,
+  selectKeys,
+  some,
+  tableAfter,
+} from '@corral/importers';
 import { checkScope, describeScope } from '@corral/live-config/internal';
-import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
 import { listed } from '../../command-line/parsers.js';
-import { editedDocuments, editsFor } from '../../config-import/consul/consul-edits.js';
-import { type ExportedKey, readExports, selectKeys } from '../../config-import/consul/consul-export.js';
-import { type Conversion, convertKeys, keysByScope, tableAfter } from '../../config-import/consul/consul-keys.js';
-import type { PresentScope } from '../../config-import/consul/consul-scope.js';
-import { CONSUL_FORMATS, type ConsulOptions } from '../../config-import/consul/from-consul.js';
-import type { ImportedDocument } from '../../config-import/imported-document.js';
-import { readFiles } from '../../config-import/read-files.js';
-import { some } from '../../config-import/source.js';
+import { CommandFailedError } from '../../command.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { importAll, type ImportedScope } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';

@@ -1,14 +1,21 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import { CommandFailedError } from '../../command.js';
+import {
+  type ApolloOptions,
+  fromApollo,
+  fromNacos,
+  fromSpring,
+  type ImportedDocument,
+  type NacosOptions,
+  preserveValues,
+  readFiles,
+  some,
+  type Source,
+  type SourceFile,
+  type SpringOptions,
+} from '@corral/importers';
 import { notes } from '../../command-line/help-text.js';
 import { listed } from '../../command-line/parsers.js';
-import { type ApolloOptions, fromApollo } from '../../config-import/from-apollo.js';
-import { fromNacos, type NacosOptions } from '../../config-import/from-nacos.js';
-import { fromSpring, type SpringOptions } from '../../config-import/from-spring.js';
-import type { ImportedDocument, SourceFile } from '../../config-import/imported-document.js';
-import { preserveValues } from '../../config-import/preserve-values.js';
-import { readFiles } from '../../config-import/read-files.js';
-import { some, type Source } from '../../config-import/source.js';
+import { CommandFailedError } from '../../command.js';
 import { readFolder } from './as-code/read-folder.js';
 import { importAll, type ImportedScope } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';

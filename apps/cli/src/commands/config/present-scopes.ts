@@ -1,5 +1,6 @@
 import { type ConfigApi, isProblem } from '@corral/api';
 import { isLooseScope, parseAsTexts } from '@corral/consul';
+import { type PresentDocument, PresentScope } from '@corral/importers';
 import type { DocumentKey, Scope } from '@corral/live-config';
 import {
   describeScope,
@@ -8,7 +9,6 @@ import {
   levelsOf,
   type StoredDocument,
 } from '@corral/live-config/internal';
-import { type PresentDocument, PresentScope } from '../../config-import/consul/consul-scope.js';
 import type { StoredScopes } from './stored-scopes.js';
 
 /** Reads what the scopes have before an import of Consul's keys. Each scope is read once. */

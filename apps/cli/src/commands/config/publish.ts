@@ -1,19 +1,19 @@
 import { type Command, Option } from '@commander-js/extra-typings';
+import { sourceFormatOf } from '@corral/importers';
 import {
   checkScope,
   documentId,
+  type DocumentInfo,
   isBlank,
   limits,
   SOURCE_FORMATS,
-  type DocumentInfo,
 } from '@corral/live-config/internal';
-import { CommandFailedError } from '../../command.js';
 import { notes } from '../../command-line/help-text.js';
-import { sourceFormatOf } from '../../config-import/format-of.js';
+import { CommandFailedError } from '../../command.js';
 import { emergencyOption, keyFileOption, keyOf, ofScope, reapplyOption, releasing } from './document-options.js';
-import { dryRunOption, releaseChange } from './release-change.js';
 import { rememberedName } from './file-name.js';
 import { readText } from './read-text.js';
+import { dryRunOption, releaseChange } from './release-change.js';
 import { isSectionOf, springSections } from './spring-sections.js';
 import { withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';

@@ -1,7 +1,7 @@
 import { isBlank, parseContent } from '@corral/live-config/internal';
-import { UsageError } from '../../command.js';
 import { durationMs } from '../../command-line/parsers.js';
-import { readTextFile } from '../../config-import/read-text-file.js';
+import { UsageError } from '../../command.js';
+import { readTextFile } from '../../read-text-file.js';
 
 const DURATIONS = new Set(['soakMs', 'watchMs', 'gateTimeoutMs']);
 

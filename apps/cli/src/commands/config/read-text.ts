@@ -1,5 +1,5 @@
-import { readTextFile } from '../../config-import/read-text-file.js';
 import { dataOf } from '../../data-of.js';
+import { readTextFile } from '../../read-text-file.js';
 
 /** The text of a file, or of standard input for `-`. @throws CommandFailedError */
 export async function readText(file: string): Promise<string> {

@@ -2,12 +2,11 @@
  * A Spring `application.yml` has sections, divided by `---`, or by `#---` in a properties file. A section may apply to some profiles only.
  * Each section becomes a document.
  */
+import { mergedValues, type SpringDocument, springDocuments } from '@corral/importers';
 import type { DocumentKey } from '@corral/live-config';
 import { NAME_PATTERN } from '@corral/live-config/internal';
 import { basename } from 'node:path';
 import { CommandFailedError } from '../../command.js';
-import { mergedValues } from '../../config-import/effective-values.js';
-import { type SpringDocument, springDocuments } from '../../config-import/spring-documents.js';
 
 const SPRING_FILE = /^(?:application|bootstrap)\b/u;
 const IMPORT = 'corral config import spring takes such files';

@@ -1,10 +1,9 @@
 import { type Command, Option } from '@commander-js/extra-typings';
 import { hostname } from 'node:os';
-import { UsageError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
 import { listed } from '../../command-line/parsers.js';
-import { readTextFile } from '../../config-import/read-text-file.js';
+import { UsageError } from '../../command.js';
 import { connected } from '../../ensemble/connection-options.js';
 import {
   type BootstrapSettings,
@@ -16,6 +15,7 @@ import {
 import { hostPort, ipPort, upstreamOf } from '../../mesh/sidecar-flags.js';
 import { similarService } from '../../mesh/similar-service.js';
 import { rereadablePath } from '../../mesh/token-filter.js';
+import { readTextFile } from '../../read-text-file.js';
 import { defineCheck } from './check.js';
 import { defineIdentityCommands } from './identity.js';
 

@@ -2,7 +2,7 @@ import type { CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { nearest } from '@corral/primitives';
 import { parse } from 'yaml';
 import { UsageError } from '../../command.js';
-import { readTextFile } from '../../config-import/read-text-file.js';
+import { readTextFile } from '../../read-text-file.js';
 import { commandOf } from './flag-values.js';
 
 /** Sets the options that the command line leaves out, and returns the file's `command`. @throws UsageError naming the key */

@@ -1,12 +1,12 @@
 import { type Command, Option } from '@commander-js/extra-typings';
 import { resolve } from 'node:path';
-import { UsageError } from '../../command.js';
 import type { DefineCommand } from '../../command-line/command-table.js';
 import { notes } from '../../command-line/help-text.js';
-import { readTextFile } from '../../config-import/read-text-file.js';
+import { UsageError } from '../../command.js';
 import { type Context, CONTEXT_VARIABLES, contextNamed, readContexts } from '../../contexts/context-file.js';
 import { writeContexts } from '../../contexts/write-contexts.js';
 import { outputOption, show } from '../../output/output-option.js';
+import { readTextFile } from '../../read-text-file.js';
 import { tableOf } from '../../table.js';
 
 /** `corral context set|use|list|delete` */

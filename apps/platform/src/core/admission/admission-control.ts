@@ -10,7 +10,8 @@
  * where each protocol takes these steps.
  */
 import { ProblemError } from '@corral/api';
-import type { Caller, RateClass, Requester } from '@corral/api/internal';
+import type { RateClass } from '@corral/api/internal';
+import type { Caller, Requester } from '@corral/serving';
 import { HostClock } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import type { Socket } from 'node:net';

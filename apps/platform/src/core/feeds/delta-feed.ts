@@ -1,4 +1,4 @@
-import { type ChangeListener, ChangeSignal } from '@corral/api/internal';
+import { type ChangeListener, ChangeSignal } from '@corral/serving';
 import type { Feed, FeedEvent } from './feed.js';
 
 /** Changes kept for watchers that resume. A watcher that is further behind gets the whole state. */

@@ -1,4 +1,4 @@
-import { type ChangeListener, ChangeSignal } from '@corral/api/internal';
+import { type ChangeListener, ChangeSignal } from '@corral/serving';
 import { describe, expect, it } from '@jest/globals';
 import { type Feed, type FeedEvent, sendFeed } from './feed.js';
 

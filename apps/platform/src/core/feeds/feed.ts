@@ -8,7 +8,7 @@
  * is the exception for streams that must skip nothing, and has one watcher. `FeedPool` in `libs/api/api/src/serving` opens a feed for its
  * first user, and closes it after it has been idle.
  */
-import type { ChangeListener } from '@corral/api/internal';
+import type { ChangeListener } from '@corral/serving';
 
 /** What watchers are told: one text, already serialized, so that a thousand of them cost one serialization. */
 export interface FeedEvent {

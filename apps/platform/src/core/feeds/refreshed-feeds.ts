@@ -1,4 +1,4 @@
-import { type Closeable, FeedPool } from '@corral/api/internal';
+import { type Closeable, FeedPool } from '@corral/serving';
 import type { OnApplicationShutdown } from '@nestjs/common';
 import type { Ensemble } from '../ensemble/ensemble.js';
 

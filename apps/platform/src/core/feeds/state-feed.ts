@@ -1,4 +1,4 @@
-import { type ChangeListener, ChangeSignal } from '@corral/api/internal';
+import { type ChangeListener, ChangeSignal } from '@corral/serving';
 import type { Feed, FeedEvent } from './feed.js';
 
 /** A feed whose every event is the whole state: watchers that are behind get the last one. */

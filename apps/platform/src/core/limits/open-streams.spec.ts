@@ -1,4 +1,4 @@
-import { ANONYMOUS, type Caller } from '@corral/api/internal';
+import { ANONYMOUS, type Caller } from '@corral/serving';
 import { describe, expect, it } from '@jest/globals';
 import { OpenStreams } from './open-streams.js';
 

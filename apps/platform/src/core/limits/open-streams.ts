@@ -1,5 +1,5 @@
 import { ProblemError } from '@corral/api';
-import { type Caller, limitKeyOf, type Requester } from '@corral/api/internal';
+import { type Caller, limitKeyOf, type Requester } from '@corral/serving';
 import { tooManyRequests } from '../errors/edge-problems.js';
 import { unauthenticated } from '../security/authenticator.js';
 

@@ -1,4 +1,5 @@
-import { limitKeyOf, type RateClass, RateLimiter, type Requester } from '@corral/api/internal';
+import type { RateClass } from '@corral/api/internal';
+import { limitKeyOf, RateLimiter, type Requester } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import { tooManyRequests } from '../errors/edge-problems.js';
 

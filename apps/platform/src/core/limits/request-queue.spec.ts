@@ -1,4 +1,5 @@
-import { ANONYMOUS, type RateClass } from '@corral/api/internal';
+import type { RateClass } from '@corral/api/internal';
+import { ANONYMOUS } from '@corral/serving';
 import { HostClock } from '@corral/timing';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { tooManyRequests } from '../errors/edge-problems.js';

@@ -1,5 +1,6 @@
 import type { ProblemError } from '@corral/api';
-import { limitKeyOf, type RateClass, type Requester } from '@corral/api/internal';
+import type { RateClass } from '@corral/api/internal';
+import { limitKeyOf, type Requester } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import type { ConnectionBacklog } from './connection-backlog.js';
 import { FairQueue } from './fair-queue.js';

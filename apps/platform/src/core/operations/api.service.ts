@@ -1,9 +1,6 @@
 import type { RequestOf, ResultOf } from '@corral/api';
 import {
   type Actor,
-  actorOf,
-  authorize,
-  authorizeReader,
   checkRequest,
   type DeclaredOperation,
   type DirectCall,
@@ -13,6 +10,7 @@ import {
   operationsOf,
   type Stream,
 } from '@corral/api/internal';
+import { actorOf, authorize, authorizeReader } from '@corral/serving';
 import { ANSWER_MS_MAX, type Ensemble } from '../ensemble/ensemble.js';
 import { ItemFeed } from '../feeds/item-feed.js';
 import type { StateFeed } from '../feeds/state-feed.js';

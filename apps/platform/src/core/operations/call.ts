@@ -1,4 +1,5 @@
-import type { LongPollQuery, Requester, Subject } from '@corral/api/internal';
+import type { LongPollQuery, Subject } from '@corral/api/internal';
+import type { Requester } from '@corral/serving';
 import type { Feed, FeedEvent } from '../feeds/feed.js';
 
 /** An authenticated HTTP request or gRPC call, as an operation sees it. */

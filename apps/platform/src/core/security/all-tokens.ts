@@ -1,4 +1,4 @@
-import type { Caller } from '@corral/api/internal';
+import type { Caller } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import type { OpenIdTokens } from './openid-tokens.js';
 import type { Revocations } from './revocations.js';

@@ -1,5 +1,5 @@
 import { ProblemError } from '@corral/api';
-import { ANONYMOUS, authorize } from '@corral/api/internal';
+import { ANONYMOUS, authorize } from '@corral/serving';
 import { describe, expect, it } from '@jest/globals';
 import { Authenticator } from './authenticator.js';
 import { OPEN_STORE, type TokenStore } from './token-store.js';

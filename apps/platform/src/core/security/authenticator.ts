@@ -1,5 +1,5 @@
 import { ProblemError } from '@corral/api';
-import { ANONYMOUS, type Caller, RateLimiter } from '@corral/api/internal';
+import { ANONYMOUS, type Caller, RateLimiter } from '@corral/serving';
 import type { Socket } from 'node:net';
 import { tooManyRequests } from '../errors/edge-problems.js';
 import { certificateSubjectOf } from './client-certificate.js';

@@ -1,5 +1,5 @@
 /** From the claims of a verified token to a caller. */
-import type { Caller } from '@corral/api/internal';
+import type { Caller } from '@corral/serving';
 import type { JWTPayload } from 'jose';
 import type { Issuer } from './token-file-issuers.js';
 

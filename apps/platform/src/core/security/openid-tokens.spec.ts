@@ -1,5 +1,5 @@
-import { authorOf } from '@corral/api/internal';
 import { silentLogger } from '@corral/primitives';
+import { authorOf } from '@corral/serving';
 import { HostClock } from '@corral/timing';
 import { afterAll, afterEach, describe, expect, it, jest } from '@jest/globals';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';

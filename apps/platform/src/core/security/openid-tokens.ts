@@ -1,6 +1,6 @@
 import { ProblemError } from '@corral/api';
-import type { Caller } from '@corral/api/internal';
 import type { Logger } from '@corral/primitives';
+import type { Caller } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import { decodeJwt, type JWTPayload, jwtVerify } from 'jose';
 import { isDeepStrictEqual } from 'node:util';

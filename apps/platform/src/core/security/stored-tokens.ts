@@ -1,5 +1,4 @@
 import { ProblemError } from '@corral/api';
-import type { Grant } from '@corral/api/internal';
 import { BadVersionError, NodeExistsError, type Znode } from '@corral/client';
 import { undefinedIfMissing } from '@corral/client/internal';
 import { type Acl, Perms } from '@corral/model';
@@ -11,6 +10,7 @@ import {
   type Logger,
   newerRecordError,
 } from '@corral/primitives';
+import type { Grant } from '@corral/serving';
 import { type HostClock, keepTrying, type RetryPolicy } from '@corral/timing';
 import type { Ensemble } from '../ensemble/ensemble.js';
 import type { TokenEntry } from './token-file.js';

@@ -1,6 +1,6 @@
 /** Reads what a token file says about OpenID providers: the further `issuers`, and the `groups` of the one in the settings. */
-import type { Grant } from '@corral/api/internal';
 import { isLoopback } from '@corral/primitives';
+import type { Grant } from '@corral/serving';
 import { dirname, resolve } from 'node:path';
 import { isMap } from 'yaml';
 import { readGrant, readList, type Refuse } from './token-file.js';

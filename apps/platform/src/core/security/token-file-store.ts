@@ -1,5 +1,5 @@
-import type { Caller } from '@corral/api/internal';
 import { decodeText, type Logger, messageOf, NotTextError } from '@corral/primitives';
+import type { Caller } from '@corral/serving';
 import { HostClock } from '@corral/timing';
 import { readFileSync, statSync } from 'node:fs';
 import { Revocations } from './revocations.js';

@@ -1,6 +1,6 @@
 /** Reads a token file: YAML with one entry for each caller, known by the hash of its token, by its certificate, or by both. */
-import { type Grant, type Role, ROLES } from '@corral/api/internal';
 import { NAME_PATTERN } from '@corral/live-config/internal';
+import { type Grant, type Role, ROLES } from '@corral/serving';
 import { isMap, isScalar, isSeq, LineCounter, parseDocument, type YAMLMap } from 'yaml';
 import { TokenFileError } from './token-store.js';
 

@@ -1,4 +1,4 @@
-import { ANONYMOUS, type Caller } from '@corral/api/internal';
+import { ANONYMOUS, type Caller } from '@corral/serving';
 import type { Revocations } from './revocations.js';
 
 /** Finds the caller of a token. */

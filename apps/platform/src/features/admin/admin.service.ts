@@ -1,13 +1,6 @@
 import { ProblemError } from '@corral/api';
-import {
-  ANONYMOUS,
-  anyGrant,
-  everything,
-  type Feature,
-  mayDo,
-  type Nothing,
-  type Operation,
-} from '@corral/api/internal';
+import { anyGrant, everything, type Feature, type Nothing, type Operation } from '@corral/api/internal';
+import { ANONYMOUS, mayDo } from '@corral/serving';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -1,6 +1,6 @@
 import { parentPath } from '@corral/model';
 import { Registry, type ServiceInstance } from '@corral/registry';
-import { AllServices } from '@corral/registry/internal';
+import { AllServices } from '@corral/serving';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';

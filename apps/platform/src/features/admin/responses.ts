@@ -1,5 +1,5 @@
-import type { Grant } from '@corral/api/internal';
 import type { ConnectionState } from '@corral/client';
+import type { Grant } from '@corral/serving';
 
 /** The caller and its roles. */
 export interface Me {

@@ -2,7 +2,8 @@ import type { Client } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
 import { type CallEdge, isServing } from '@corral/registry';
-import type { AllServices, Layout } from '@corral/registry/internal';
+import type { Layout } from '@corral/registry/internal';
+import type { AllServices } from '@corral/serving';
 
 /** A scrape must not wait long for an ensemble that does not answer. */
 const READ_MS_MAX = 1000;

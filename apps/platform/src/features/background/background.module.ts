@@ -1,8 +1,10 @@
 import { processFinder, setAsideFinder } from '@corral/api/internal';
+import { SpringMirror } from '@corral/importers';
 import { ConfigStore } from '@corral/live-config';
-import { createGates, RolloutController, SpringMirror } from '@corral/live-config/internal';
+import { createGates, RolloutController } from '@corral/live-config/internal';
 import { Registry } from '@corral/registry';
-import { HealthChecker, LeaseKeeper, type Probes, VanishedInstanceProber } from '@corral/registry/internal';
+import type { Probes } from '@corral/registry/internal';
+import { HealthChecker, LeaseKeeper, VanishedInstanceProber } from '@corral/serving';
 import { Inject, Module } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
@@ -16,11 +18,11 @@ import { SECRETS, type Secrets } from '../../core/security/secrets.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { ConfigModule } from '../config/config.module.js';
 import { RegistryModule } from '../registry/registry.module.js';
+import { type BackgroundTask, BackgroundTasks } from './background-tasks.js';
 import { KeptZnodes } from './kept-znodes.js';
 import { ProbeGuard } from './probe-guard.js';
 import { Rebalancer } from './rebalancer.js';
 import { Retention } from './retention.js';
-import { type BackgroundTask, BackgroundTasks } from './background-tasks.js';
 
 /** The injection token of the host's probes, restricted to allowed addresses. */
 const PROBES = Symbol('Probes');

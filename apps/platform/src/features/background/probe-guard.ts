@@ -1,7 +1,7 @@
-import { RateLimiter } from '@corral/api/internal';
 import { lastKnownLookup } from '@corral/client/internal';
 import { isLoopback } from '@corral/primitives';
 import { CheckDeniedError, portOf, type Probe, type Probes, type ProbeTarget } from '@corral/registry/internal';
+import { RateLimiter } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import type { LookupAddress } from 'node:dns';
 import { isIP, type LookupFunction } from 'node:net';

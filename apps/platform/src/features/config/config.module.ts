@@ -1,8 +1,8 @@
-import { CONFIG, canaryFinder } from '@corral/api/internal';
+import { canaryFinder, CONFIG } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
 import { gateNames, trafficTargetValidators } from '@corral/live-config/internal';
-import { SessionlessSubscribers } from '@corral/live-config/server';
 import { Registry } from '@corral/registry';
+import { SessionlessSubscribers } from '@corral/serving';
 import { Module, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';

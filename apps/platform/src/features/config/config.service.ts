@@ -1,16 +1,14 @@
 import {
-  authorize,
   CONFIG,
   type ConfigOperations,
   configOperations,
   type DeclaredOperation,
-  mayDo,
-  readable,
   theNamespace,
 } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
 import { choicesUnder } from '@corral/live-config/internal';
 import { Journal } from '@corral/recipes/internal';
+import { authorize, mayDo, readable } from '@corral/serving';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served, type ServedCall } from '../../core/operations/api.service.js';

@@ -6,13 +6,12 @@ import {
   type HoldRef,
   namesBelow,
   obtainGrant,
-  ownerOf,
   pluralOf,
-  readable,
   theLock,
   znodeOf,
 } from '@corral/api/internal';
 import { type GrantLease, GrantLeases, LeaseEndedError } from '@corral/presence';
+import { ownerOf, readable } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';

@@ -1,15 +1,5 @@
 import type { JobList } from '@corral/api';
-import {
-  type Caller,
-  type HoldRef,
-  type JobLeaseRef,
-  type JobOperations,
-  JOBS,
-  mayDo,
-  readable,
-  theLock,
-  theService,
-} from '@corral/api/internal';
+import { type HoldRef, type JobLeaseRef, type JobOperations, JOBS, theLock, theService } from '@corral/api/internal';
 import {
   jobLockPathOf,
   jobPathOf,
@@ -21,6 +11,7 @@ import {
 } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { isEvacuated } from '@corral/registry/internal';
+import { type Caller, mayDo, readable } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';

@@ -1,5 +1,6 @@
 import type { EventSubject, TimelineEvent } from '@corral/api';
-import { type Caller, mayDo, type Subject, theNamespace } from '@corral/api/internal';
+import { type Subject, theNamespace } from '@corral/api/internal';
+import { type Caller, mayDo } from '@corral/serving';
 
 /** Returns the subject that a caller must be allowed to read in order to see an event. */
 export function accessSubjectOf({ kind, name }: EventSubject): Subject {

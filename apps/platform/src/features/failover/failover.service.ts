@@ -1,11 +1,6 @@
-import {
-  FAILOVER,
-  failoverOperations,
-  type FailoverOperations,
-  readable,
-  theFailoverGroup,
-} from '@corral/api/internal';
+import { FAILOVER, type FailoverOperations, failoverOperations, theFailoverGroup } from '@corral/api/internal';
 import { Journal } from '@corral/recipes/internal';
+import { readable } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';

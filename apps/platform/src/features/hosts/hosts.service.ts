@@ -1,14 +1,7 @@
 import { type HostsApi, ProblemError } from '@corral/api';
-import {
-  type Caller,
-  Evacuations,
-  guardedMayStop,
-  hostOperations,
-  HOSTS,
-  mayDo,
-  type StopGuard,
-} from '@corral/api/internal';
+import { Evacuations, guardedMayStop, hostOperations, HOSTS, type StopGuard } from '@corral/api/internal';
 import { Registry } from '@corral/registry';
+import { type Caller, mayDo } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';

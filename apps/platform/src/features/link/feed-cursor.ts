@@ -1,4 +1,4 @@
-import { onceForEach } from '@corral/api/internal';
+import { onceForEach } from '@corral/serving';
 import { createHash } from 'node:crypto';
 import type { Feed, FeedEvent } from '../../core/feeds/feed.js';
 import { SHARED_BYTES_MIN } from '../../core/limits/unread-bytes.js';

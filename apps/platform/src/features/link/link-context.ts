@@ -1,5 +1,5 @@
 import { ProblemError } from '@corral/api';
-import type { Requester } from '@corral/api/internal';
+import type { Requester } from '@corral/serving';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { Call } from '../../core/operations/call.js';
 import type { FollowKinds } from './follow-kinds.js';

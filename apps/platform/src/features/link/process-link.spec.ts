@@ -1,4 +1,4 @@
-import { ANONYMOUS } from '@corral/api/internal';
+import { ANONYMOUS } from '@corral/serving';
 import { HostClock } from '@corral/timing';
 import { afterEach, expect, it, jest } from '@jest/globals';
 import type { Call } from '../../core/operations/call.js';

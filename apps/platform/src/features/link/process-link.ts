@@ -1,13 +1,12 @@
 import {
-  type Caller,
   type FollowDto,
   LINK_WAIT_MS,
   type LinkAnswer,
   type LinkError,
   type LinkMessageDto,
-  type Requester,
 } from '@corral/api/internal';
 import { isSameJson } from '@corral/primitives';
+import type { Caller, Requester } from '@corral/serving';
 import { isDeepStrictEqual } from 'node:util';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';

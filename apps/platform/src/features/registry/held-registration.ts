@@ -1,6 +1,6 @@
-import { invalidField, ownerOf, type RegisterDto } from '@corral/api/internal';
+import { invalidField, type RegisterDto } from '@corral/api/internal';
 import { type Lease, LeaseNotFoundError } from '@corral/registry';
-import type { Changer, GrantOptions, LeaseKeeper } from '@corral/registry/internal';
+import { type Changer, type GrantOptions, type LeaseKeeper, ownerOf } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import type { Call } from '../../core/operations/call.js';
 import type { InstanceInput, RegisterInput } from './dto/registry.input.js';

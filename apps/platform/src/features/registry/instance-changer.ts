@@ -1,6 +1,5 @@
 import { ProblemError } from '@corral/api';
-import { type Caller, mayDo, ownerOf } from '@corral/api/internal';
-import type { Changer } from '@corral/registry/internal';
+import { type Caller, type Changer, mayDo, ownerOf } from '@corral/serving';
 
 /**
  * The fields that every writer of a service may change. Operators set the status and the weight. A program reports its activity in `drain`,

@@ -2,7 +2,7 @@ import type { Client } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
 import { silentLogger } from '@corral/primitives';
 import { Registry } from '@corral/registry';
-import { LeaseKeeper } from '@corral/registry/internal';
+import { LeaseKeeper } from '@corral/serving';
 import { HostClock } from '@corral/timing';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -1,8 +1,9 @@
 import { type GoneInstance, type HeartbeatsReport, type LeaseView, ProblemError } from '@corral/api';
-import { type LeaseOperations, LEASES, ownerOf, type RegisterDto, type UpdateInstanceDto } from '@corral/api/internal';
+import { type LeaseOperations, LEASES, type RegisterDto, type UpdateInstanceDto } from '@corral/api/internal';
 import { Journal } from '@corral/recipes/internal';
 import { type Lease, LeaseNotFoundError, Registry, type ServiceInstance } from '@corral/registry';
-import { type GrantOptions, hasChecks, LeaseKeeper, type RegistrationRef } from '@corral/registry/internal';
+import { hasChecks } from '@corral/registry/internal';
+import { type GrantOptions, LeaseKeeper, ownerOf, type RegistrationRef } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -1,5 +1,5 @@
-import { FeedPool } from '@corral/api/internal';
 import { type InstanceFilter, Registry } from '@corral/registry';
+import { FeedPool } from '@corral/serving';
 import { HostClock } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { getHeapStatistics } from 'node:v8';

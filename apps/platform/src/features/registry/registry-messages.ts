@@ -1,6 +1,6 @@
 /** This file converts instances to the messages of registry.proto. */
-import { onceForEach } from '@corral/api/internal';
 import type { Lease, ServiceInstance } from '@corral/registry';
+import { onceForEach } from '@corral/serving';
 import type { FeedEvent } from '../../core/feeds/feed.js';
 import type { FeedState } from '../../core/operations/call.js';
 import { encodeAnswer } from '../../transport/grpc/encoded-messages.js';

@@ -1,7 +1,8 @@
 import { INSTANCES, LEASES, REGISTRY, TRAFFIC } from '@corral/api/internal';
 import { ownHostName } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
-import { CheckReports, LeaseKeeper } from '@corral/registry/internal';
+import { CheckReports } from '@corral/registry/internal';
+import { LeaseKeeper } from '@corral/serving';
 import { Inject, Module, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
@@ -9,7 +10,7 @@ import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { RequestQueue } from '../../core/limits/request-queue.js';
 import { libraryLogger } from '../../core/logging/log.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
-import { type Secrets, SECRETS } from '../../core/security/secrets.js';
+import { SECRETS, type Secrets } from '../../core/security/secrets.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { PLATFORM_BUILD } from '../../core/version.js';
 import { apiControllers } from '../../transport/api-controller.js';

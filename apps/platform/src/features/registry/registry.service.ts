@@ -1,7 +1,6 @@
 import { type ServiceList, unlessMissing } from '@corral/api';
 import {
   countsOf,
-  readable,
   REGISTRY,
   type RegistryOperations,
   registryOperations,
@@ -11,6 +10,7 @@ import {
 import { Journal } from '@corral/recipes/internal';
 import { type CallGraph, Registry } from '@corral/registry';
 import { CheckReports, readServices } from '@corral/registry/internal';
+import { readable } from '@corral/serving';
 import { unlessAborted } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

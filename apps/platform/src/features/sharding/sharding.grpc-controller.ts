@@ -1,4 +1,4 @@
-import { onceForEach } from '@corral/api/internal';
+import { onceForEach } from '@corral/serving';
 import { Controller } from '@nestjs/common';
 import { Ctx, GrpcMethod } from '@nestjs/microservices';
 import type { FeedEvent } from '../../core/feeds/feed.js';

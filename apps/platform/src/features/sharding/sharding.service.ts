@@ -1,8 +1,5 @@
 import {
-  actorOf,
-  ANONYMOUS,
   type Implementation,
-  readable,
   type ShardGroupRef,
   SHARDING,
   type ShardingOperations,
@@ -10,6 +7,7 @@ import {
   theShardGroup,
 } from '@corral/api/internal';
 import { Journal } from '@corral/recipes/internal';
+import { actorOf, ANONYMOUS, readable } from '@corral/serving';
 import { decodeDefinition, Layout } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -1,12 +1,10 @@
 import { ProblemError, type StopAnswer } from '@corral/api';
 import {
-  type Caller,
   DurationField,
   type Feature,
   guardedMayStop,
   INSTANCE_NAME,
   type InstanceRef,
-  mayDo,
   NAME,
   type Operation,
   SERVICE_PATH,
@@ -16,6 +14,7 @@ import {
   theShardGroup,
 } from '@corral/api/internal';
 import { Registry } from '@corral/registry';
+import { type Caller, mayDo } from '@corral/serving';
 import { Layout } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

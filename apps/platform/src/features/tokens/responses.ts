@@ -1,4 +1,4 @@
-import type { Grant } from '@corral/api/internal';
+import type { Grant } from '@corral/serving';
 
 /** A token without its secret. */
 export interface TokenInfo {

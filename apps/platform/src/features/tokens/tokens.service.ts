@@ -1,5 +1,6 @@
 import { ProblemError } from '@corral/api';
-import { type Grant, invalidField } from '@corral/api/internal';
+import { invalidField } from '@corral/api/internal';
+import type { Grant } from '@corral/serving';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';

@@ -7,10 +7,9 @@ import {
   type Nothing,
   type Operation,
   PartsField,
-  type Role,
-  ROLES,
   TextField,
 } from '@corral/api/internal';
+import { type Role, ROLES } from '@corral/serving';
 import type { IssuedToken, TokenList } from './responses.js';
 
 const DURATION_MS_MAX = 99_999 * 86_400_000;

@@ -1,6 +1,6 @@
-import { onceForEach } from '@corral/api/internal';
 import type { ServiceInstance } from '@corral/registry';
 import { consulExtrasOf } from '@corral/registry/internal';
+import { onceForEach } from '@corral/serving';
 import { isIP } from 'node:net';
 
 const extrasOf = onceForEach((instance: ServiceInstance) => consulExtrasOf(instance));

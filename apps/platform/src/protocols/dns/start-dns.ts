@@ -1,20 +1,20 @@
-import { RateLimiter } from '@corral/api/internal';
 import { formatHost } from '@corral/client/internal';
 import { Failover } from '@corral/failover';
 import { isLoopback } from '@corral/primitives';
 import { Registry } from '@corral/registry';
+import { RateLimiter } from '@corral/serving';
 import type { INestApplication } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
+import { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
 import { RegistryFeeds } from '../../features/registry/registry-feeds.js';
 import { DnsAnswers } from './dns-answers.js';
 import { DnsForwarder, type Resolver } from './dns-forwarder.js';
 import { DnsServer } from './dns-server.js';
 import { FollowedGroups } from './followed-groups.js';
 import { HostAddresses } from './host-addresses.js';
-import { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
 
 const PORT_DEFAULT = 8600;
 const RESOLVER_PORT_DEFAULT = 53;

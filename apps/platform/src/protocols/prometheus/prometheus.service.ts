@@ -1,6 +1,7 @@
 import { ProblemError } from '@corral/api';
-import { anyGrant, type Feature, mayDo, type Nothing, type Operation, theService } from '@corral/api/internal';
+import { anyGrant, type Feature, type Nothing, type Operation, theService } from '@corral/api/internal';
 import { matchesFilter } from '@corral/registry';
+import { mayDo } from '@corral/serving';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -1,8 +1,8 @@
 import { ProblemError } from '@corral/api';
-import { authorize, type Requester } from '@corral/api/internal';
 import type { ClientHost } from '@corral/client/internal';
 import { CertificateAuthority, type IssuedCertificate, renewalDelayMs } from '@corral/identity';
 import { describeError } from '@corral/primitives';
+import { authorize, type Requester } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import { EncodedResource, NO_SECRETS, type Proxy, type ProxySecrets, SecretSources } from '@corral/xds';
 import { Inject, Injectable } from '@nestjs/common';

@@ -1,8 +1,8 @@
 import { type Feature, NAME, type NamespaceRef, type Operation, theNamespace } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
 import { type Ack, loadTrafficCheck, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
-import { SessionlessSubscribers } from '@corral/live-config/server';
 import { inboundPolicy, securityOf } from '@corral/mesh';
+import { SessionlessSubscribers } from '@corral/serving';
 import { type MeshStatus, type ProxyFacts, type ProxyStatus, SecretSources } from '@corral/xds';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

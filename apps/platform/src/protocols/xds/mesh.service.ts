@@ -1,5 +1,5 @@
 import { type Feature, type Operation, theNamespace } from '@corral/api/internal';
-import { SessionlessSubscribers } from '@corral/live-config/server';
+import { SessionlessSubscribers } from '@corral/serving';
 import {
   MeshGroups,
   MeshReleases,
@@ -13,12 +13,12 @@ import {
 } from '@corral/xds';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
+import { problemOf } from '../../core/errors/problem-of.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import { ConfigFeeds } from '../../features/config/subscriptions/config-feeds.js';
 import { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
-import { DelayedProxies } from './delayed-proxies.js';
-import { problemOf } from '../../core/errors/problem-of.js';
 import { PROTO_OPTIONS } from '../../transport/grpc/proto-files.js';
+import { DelayedProxies } from './delayed-proxies.js';
 
 export interface XdsOperations {
   readonly follow: Operation<{ readonly proxy: Proxy; readonly connection: ProxyConnection }, void>;

@@ -1,5 +1,6 @@
 import type { ProblemKind } from '@corral/api';
-import { ANONYMOUS, type Caller, CALLER_HEADER, type Subject } from '@corral/api/internal';
+import { CALLER_HEADER, type Subject } from '@corral/api/internal';
+import { ANONYMOUS, type Caller } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { Socket } from 'node:net';

@@ -1,4 +1,5 @@
-import { type DeclaredOperation, type Feature, onceForEach, operationsOf } from '@corral/api/internal';
+import { type DeclaredOperation, type Feature, operationsOf } from '@corral/api/internal';
+import { onceForEach } from '@corral/serving';
 import type { Type } from '@nestjs/common';
 import { Ctx, GrpcMethod } from '@nestjs/microservices';
 import type { FeedEvent } from '../../core/feeds/feed.js';

@@ -1,4 +1,4 @@
-import { onceForEach } from '@corral/api/internal';
+import { onceForEach } from '@corral/serving';
 import { type CanActivate, type ExecutionContext, Injectable, SetMetadata } from '@nestjs/common';
 import { AdmissionControl } from '../../core/admission/admission-control.js';
 import { admissionOf } from '../serves.decorator.js';

@@ -1,4 +1,4 @@
-import { onceForEach } from '@corral/api/internal';
+import { onceForEach } from '@corral/serving';
 
 /** The part of a call in which grpc-js 1.14 puts the header of a frame before a message. */
 interface FramingCall {

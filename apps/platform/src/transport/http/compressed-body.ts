@@ -1,5 +1,5 @@
-import { onceForEach } from '@corral/api/internal';
 import { unpooled } from '@corral/client/internal';
+import { onceForEach } from '@corral/serving';
 import { promisify } from 'node:util';
 import { constants, gzip } from 'node:zlib';
 

@@ -1,4 +1,4 @@
-import { ANONYMOUS } from '@corral/api/internal';
+import { ANONYMOUS } from '@corral/serving';
 import { HostClock } from '@corral/timing';
 import { expect, it } from '@jest/globals';
 import { EventEmitter } from 'node:events';

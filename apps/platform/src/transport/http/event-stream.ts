@@ -1,6 +1,6 @@
 /** Server-sent events. */
 import { ProblemError } from '@corral/api';
-import { onceForEach } from '@corral/api/internal';
+import { onceForEach } from '@corral/serving';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import { type Feed, type FeedEvent, sendFeed } from '../../core/feeds/feed.js';
 import { followStaleness } from '../../core/feeds/follow-staleness.js';

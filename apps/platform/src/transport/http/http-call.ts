@@ -1,11 +1,5 @@
-import {
-  ANONYMOUS,
-  type Caller,
-  CALLER_HEADER,
-  type LongPollQuery,
-  type Subject,
-  waitMsOf,
-} from '@corral/api/internal';
+import { CALLER_HEADER, type LongPollQuery, type Subject, waitMsOf } from '@corral/api/internal';
+import { ANONYMOUS, type Caller } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import type { Socket } from 'node:net';
 import type { Admission, ArrivingCall } from '../../core/admission/admission-control.js';

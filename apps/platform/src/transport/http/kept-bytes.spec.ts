@@ -1,4 +1,4 @@
-import { onceForEach } from '@corral/api/internal';
+import { onceForEach } from '@corral/serving';
 import { describe, expect, it } from '@jest/globals';
 import { compressedBody } from './compressed-body.js';
 import { answerOf } from './send-state.js';

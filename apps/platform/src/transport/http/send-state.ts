@@ -1,5 +1,5 @@
-import { onceForEach } from '@corral/api/internal';
 import { unpooled } from '@corral/client/internal';
+import { onceForEach } from '@corral/serving';
 import type { FeedEvent } from '../../core/feeds/feed.js';
 import type { JsonPieces } from '../../core/operations/call.js';
 import { compressedBody, isCompressed } from './compressed-body.js';

@@ -1,6 +1,6 @@
-import { onceForEach } from '@corral/api/internal';
 import type { ServiceInstance } from '@corral/registry';
 import { AGENT_RECORD } from '@corral/registry/internal';
+import { onceForEach } from '@corral/serving';
 
 /** The properties that a check has in Consul but not in Corral. The instance's corresponding check has the escaped id as its name. */
 export interface AgentCheck {

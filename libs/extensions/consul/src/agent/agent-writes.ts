@@ -1,11 +1,13 @@
 import { ProblemError, unlessMissing } from '@corral/api';
-import { invalidField, ownerOf, theService } from '@corral/api/internal';
+import { invalidField, theService } from '@corral/api/internal';
 import { type CheckReport, Registry, type ServiceInstance } from '@corral/registry';
 import { CheckReports, escapeConsulId, limits, subjectOf, writeResult } from '@corral/registry/internal';
+import { ownerOf } from '@corral/serving';
 import { Inject, Injectable } from '@nestjs/common';
 import { Catalog } from '../catalog/catalog.js';
 import { NotServedError } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
+import { ConsulPlatform, Ensemble } from '../platform.js';
 import { storedCheckId } from './agent-record.js';
 import { healthOf, readCheck, refuseScripts } from './check-definition.js';
 import { Fields } from './fields.js';
@@ -15,7 +17,6 @@ import { mayUse, OwnServices } from './own-services.js';
 import { Predecessors } from './predecessors.js';
 import { ReusedAddresses } from './reused-addresses.js';
 import { definitionOf, instanceOf, readService, type ServiceDefinition, withChecks } from './service-definition.js';
-import { ConsulPlatform, Ensemble } from '../platform.js';
 
 /**
  * Serves Consul's registrations and check reports. A Consul service has no lease, so it is stored as a static instance. Each write shows in

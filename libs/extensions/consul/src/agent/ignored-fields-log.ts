@@ -1,4 +1,4 @@
-import { RateLimiter } from '@corral/api/internal';
+import { RateLimiter } from '@corral/serving';
 import { HostClock } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { ConsulPlatform } from '../platform.js';

@@ -1,5 +1,6 @@
 import { ProblemError } from '@corral/api';
-import { anyGrant, type Caller, invalidField, mayDo, ownerOf } from '@corral/api/internal';
+import { anyGrant, invalidField } from '@corral/api/internal';
+import { type Caller, mayDo, ownerOf } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Catalog } from '../catalog/catalog.js';
 import type { ConsulCall } from '../http/consul-call.js';

@@ -1,14 +1,15 @@
-import { anyGrant, type Caller, invalidField, mayDo, onceForEach, type Subject } from '@corral/api/internal';
+import { anyGrant, invalidField, type Subject } from '@corral/api/internal';
+import { type Caller, mayDo, onceForEach } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { hash } from 'node:crypto';
 import { type Answer, jsonAnswer } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
+import { ConsulPlatform } from '../platform.js';
 import { BlockingQueries } from '../queries/blocking-queries.js';
 import { EVERYTHING, type ViewDefinition } from '../queries/derived-views.js';
 import type { Indexed } from '../queries/indexed-view.js';
 import type { CatalogQuery } from './catalog-queries.js';
 import { Catalog } from './catalog.js';
-import { ConsulPlatform } from '../platform.js';
 
 /** A client counts as a caller for this long after a read, which is longer than the longest blocking query. */
 const CALLER_MS = 660_000;

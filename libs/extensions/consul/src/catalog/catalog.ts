@@ -1,15 +1,16 @@
-import { type Caller, mayDo, onceForEach, type Subject } from '@corral/api/internal';
+import type { Subject } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { Registry, type ServiceInstance, type ServiceView } from '@corral/registry';
-import { AllServices, hasHostAnswered, isOfferedAt, type StoredResult, storedResults } from '@corral/registry/internal';
+import { hasHostAnswered, isOfferedAt, type StoredResult, storedResults } from '@corral/registry/internal';
+import { AllServices, type Caller, mayDo, onceForEach } from '@corral/serving';
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { AgentIndex } from '../agent/agent-index.js';
 import type { Answer } from '../http/answer.js';
+import { ConsulPlatform, Ensemble } from '../platform.js';
 import { sharedBarrier, syncCaches } from '../queries/barrier.js';
 import { DerivedViews, EVERYTHING, type ViewSource } from '../queries/derived-views.js';
 import { AllGroups } from './all-groups.js';
 import { compare, type HealthRow, healthRow } from './rows.js';
-import { ConsulPlatform, Ensemble } from '../platform.js';
 
 /** A service or a failover group that has instances. */
 interface Listing {

@@ -1,5 +1,4 @@
 /** These pure functions convert instances to the rows of Consul's answers. */
-import { endpointsOf } from '@corral/api/internal';
 import type { GroupStatus } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
 import {
@@ -14,6 +13,7 @@ import {
   escapeConsulId,
   isInMaintenance,
 } from '@corral/registry/internal';
+import { endpointsOf } from '@corral/serving';
 import { hash } from 'node:crypto';
 import { isIP } from 'node:net';
 import { agentRecordOf } from '../agent/agent-record.js';

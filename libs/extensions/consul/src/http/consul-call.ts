@@ -1,13 +1,6 @@
 import { ProblemError } from '@corral/api';
-import {
-  ANONYMOUS,
-  authorize,
-  type Caller,
-  invalidField,
-  type RateClass,
-  type Requester,
-  type Subject,
-} from '@corral/api/internal';
+import { invalidField, type RateClass, type Subject } from '@corral/api/internal';
+import { ANONYMOUS, authorize, type Caller, type Requester } from '@corral/serving';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Answer } from './answer.js';

@@ -1,5 +1,5 @@
-import { ChangeSignal, numbersOf } from '@corral/api/internal';
 import type { Scope } from '@corral/live-config';
+import { ChangeSignal, numbersOf } from '@corral/serving';
 import { keepTrying } from '@corral/timing';
 import type { Ensemble, SubscriberFeed } from '../platform.js';
 import { sharedBarrier } from '../queries/barrier.js';

@@ -1,4 +1,4 @@
-import type { ChangeListener } from '@corral/api/internal';
+import type { ChangeListener } from '@corral/serving';
 import { type Indexed, IndexedView } from '../queries/indexed-view.js';
 import { hashOf, mergedIndex, nextIndex } from '../queries/query-index.js';
 import type { KvResult } from './kv-results.js';

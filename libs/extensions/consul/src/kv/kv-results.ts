@@ -1,8 +1,8 @@
 /** These pure functions compute the answer to a KV read, and its index. */
-import { onceForEach } from '@corral/api/internal';
+import { onceForEach } from '@corral/serving';
+import type { Answer } from '../http/answer.js';
 import { baseOfKeys } from '../keys/key-place.js';
 import type { KeyEntry } from '../keys/native-keys.js';
-import type { Answer } from '../http/answer.js';
 import type { KeysState } from './indexes/key-history.js';
 import { combinedIndex, emptyIndex, stampOf } from './indexes/key-indexes.js';
 import { indexOfDated, releasesOf, zxidOfMoment } from './indexes/release-timeline.js';

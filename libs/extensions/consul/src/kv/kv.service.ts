@@ -1,8 +1,10 @@
-import { anyGrant, type Caller, mayDo, onceForEach } from '@corral/api/internal';
+import { anyGrant } from '@corral/api/internal';
 import type { Scope } from '@corral/live-config';
+import { type Caller, mayDo, onceForEach } from '@corral/serving';
 import { Inject, Injectable } from '@nestjs/common';
-import { LOOSE_APPLICATION, namespaceOfKey, ROOT_SCOPE } from '../keys/key-place.js';
 import type { ConsulCall } from '../http/consul-call.js';
+import { LOOSE_APPLICATION, namespaceOfKey, ROOT_SCOPE } from '../keys/key-place.js';
+import { ConsulPlatform, Ensemble, type FeedTarget } from '../platform.js';
 import { BlockingQueries, indexSeenBy } from '../queries/blocking-queries.js';
 import { EVERYTHING, type ViewDefinition } from '../queries/derived-views.js';
 import type { Indexed } from '../queries/indexed-view.js';
@@ -17,7 +19,6 @@ import { type Poll, PollingSubscribers } from './polling-subscribers.js';
 import { PrefixSource, type ScopeList } from './prefix-source.js';
 import { masksSecrets, ReleaseLoader } from './release-loader.js';
 import { ScopeTree, type VersionedScope } from './scope-tree.js';
-import { ConsulPlatform, Ensemble, type FeedTarget } from '../platform.js';
 
 /**
  * A wait on a shared context ends after this time. Spring polls its contexts in turn, and must return to its own before it counts as a lost

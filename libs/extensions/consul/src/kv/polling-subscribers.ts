@@ -1,9 +1,8 @@
-import { numbersOf, ownerOf } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
-import { isSame, type ReleaseNumbers } from '@corral/live-config/internal';
-import { type Acknowledgement, SessionlessSubscribers } from '@corral/live-config/server';
+import { type Acknowledgement, isSame, type ReleaseNumbers } from '@corral/live-config/internal';
 import type { ServiceInstance } from '@corral/registry';
 import { hasChecks } from '@corral/registry/internal';
+import { numbersOf, ownerOf, SessionlessSubscribers } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Catalog } from '../catalog/catalog.js';
 import type { ConsulCall } from '../http/consul-call.js';

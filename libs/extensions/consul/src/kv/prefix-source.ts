@@ -1,4 +1,4 @@
-import type { ChangeListener } from '@corral/api/internal';
+import type { ChangeListener } from '@corral/serving';
 import type { Indexed, IndexedView } from '../queries/indexed-view.js';
 import type { KvSource } from './kv-query.js';
 import type { KvResult } from './kv-results.js';

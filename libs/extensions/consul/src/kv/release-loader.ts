@@ -1,10 +1,11 @@
-import { type Caller, FeedPool, hasRole, inBatches } from '@corral/api/internal';
+import { inBatches } from '@corral/api/internal';
 import type { Scope } from '@corral/live-config';
-import { describeScope, checkScope, type ReleaseNumbers, ScopeReader } from '@corral/live-config/internal';
+import { checkScope, describeScope, type ReleaseNumbers, ScopeReader } from '@corral/live-config/internal';
+import { type Caller, FeedPool, hasRole } from '@corral/serving';
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
+import { ConsulPlatform, Ensemble } from '../platform.js';
 import { KeyHistory, type KeysState } from './indexes/key-history.js';
 import { ReleaseTimeline } from './indexes/release-timeline.js';
-import { ConsulPlatform, Ensemble } from '../platform.js';
 
 const IDLE_MS = 60_000;
 /** Each feed holds at most two histories, so the limit on feeds is normally reached first. */

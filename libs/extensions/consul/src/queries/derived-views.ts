@@ -1,5 +1,5 @@
 import { ProblemError } from '@corral/api';
-import { type Caller, FeedPool, onceForEach } from '@corral/api/internal';
+import { type Caller, FeedPool, onceForEach } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import { type Indexed, IndexedView } from './indexed-view.js';
 

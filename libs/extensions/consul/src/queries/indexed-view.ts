@@ -1,4 +1,4 @@
-import { ChangeSignal } from '@corral/api/internal';
+import { ChangeSignal } from '@corral/serving';
 import { hash } from 'node:crypto';
 import { mergedIndex, nextIndex } from './query-index.js';
 

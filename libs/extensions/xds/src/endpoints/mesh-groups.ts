@@ -1,6 +1,6 @@
-import { endpointsOf } from '@corral/api/internal';
 import type { Failover } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
+import { endpointsOf } from '@corral/serving';
 import { clusterTarget } from '../envoy/cluster-name.js';
 import { loadAssignment } from '../envoy/endpoints.js';
 import { EncodedResource } from '../resources/resource-encoder.js';

@@ -1,4 +1,4 @@
-import { type Caller, mayDo } from '@corral/api/internal';
+import { type Caller, mayDo } from '@corral/serving';
 import type { MeshServices } from './mesh-services.js';
 
 /** The lists of names that callers with the same grants see. A list is the same array until a service comes or goes. */

@@ -1,6 +1,6 @@
-import type { Requester } from '@corral/api/internal';
-import type { Proxy } from './proxy.js';
+import type { Requester } from '@corral/serving';
 import type { EncodedResource } from '../resources/resource-encoder.js';
+import type { Proxy } from './proxy.js';
 
 /** The secrets of one stream. */
 export interface ProxySecrets {

@@ -1,6 +1,10 @@
-import { acknowledgementOf } from '@corral/api/internal';
 import type { Scope } from '@corral/live-config';
-import type { SessionlessSubscriber, SessionlessSubscribers, SubscriberRegistration } from '@corral/live-config/server';
+import {
+  acknowledgementOf,
+  type SessionlessSubscriber,
+  type SessionlessSubscribers,
+  type SubscriberRegistration,
+} from '@corral/serving';
 import { keepTrying, type RetryPolicy, untilAborted } from '@corral/timing';
 import type { Reader } from '../envoy/reader.js';
 import type { XdsPlatform } from '../platform.js';

@@ -1,4 +1,4 @@
-import { RateLimiter } from '@corral/api/internal';
+import { RateLimiter } from '@corral/serving';
 import type { DiscoveryMessage } from './proxy-request.js';
 
 /** A busy mesh changes less often; a proxy that is slowed down gets several changes in one answer. */

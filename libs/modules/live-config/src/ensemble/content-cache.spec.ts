@@ -1,5 +1,5 @@
+import { ConfigStage, SCOPE } from '@corral/live-config/testing';
 import { describe, expect, it } from '@jest/globals';
-import { ConfigStage, SCOPE } from '../config-stage.fake.js';
 import { ParseError } from '../errors.js';
 import { isLarge, parseAhead, valueCache } from './content-cache.js';
 

@@ -1,9 +1,9 @@
+import { ConfigStage, SCOPE } from '@corral/live-config/testing';
 import { ErrorCode } from '@corral/model';
+import { testHost } from '@corral/serving/testing';
 import { expect, it } from '@jest/globals';
-import { ConfigStage, SCOPE } from '../config-stage.fake.js';
 import { RolloutController } from '../rollout/controller.js';
 import { bucketOf } from '../rollout/select.js';
-import { testHost } from '../server/sessionless/test-host.fake.js';
 
 async function open() {
   const stage = new ConfigStage();

@@ -1,5 +1,5 @@
+import { SCOPE } from '@corral/live-config/testing';
 import { expect, it } from '@jest/globals';
-import { SCOPE } from '../config-stage.fake.js';
 import { stage, store } from '../store-stage.fake.js';
 
 it('describes a key by its schema, or else by its comment', async () => {

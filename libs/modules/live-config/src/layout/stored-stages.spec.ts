@@ -1,9 +1,9 @@
-import { client, stage, store } from '../store-stage.fake.js';
+import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { SCOPE } from '../config-stage.fake.js';
 import type { ApprovalRequiredError } from '../errors.js';
 import { CALLER } from '../policy/identity.js';
 import { bucketOf } from '../rollout/select.js';
+import { client, stage, store } from '../store-stage.fake.js';
 
 const select = { labels: { track: 'canary' }, percent: 50 };
 const rollout = { stages: [{ select, soakMs: 600_000 }] };

@@ -1,11 +1,11 @@
+import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { SCOPE } from '../config-stage.fake.js';
 import type { DocumentWrite } from '../documents.js';
 import { KeyRing } from '../encryption/key-ring.js';
+import { ScopeReader } from '../ensemble/scope-reader.js';
 import { encodeCurrentRelease } from '../layout/current-release.js';
 import { releasePath } from '../layout/paths.js';
 import { encodeRecord, encodeRecordZnode, type ReleaseRecord } from '../layout/record.js';
-import { ScopeReader } from '../ensemble/scope-reader.js';
 import { client, stage } from '../store-stage.fake.js';
 import type { ConfigStore } from '../store/config-store.js';
 import type { ReleaseRequest, ReleaseResult } from '../store/types.js';

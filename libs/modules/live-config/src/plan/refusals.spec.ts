@@ -1,5 +1,5 @@
+import { SCOPE } from '@corral/live-config/testing';
 import { describe, expect, it } from '@jest/globals';
-import { SCOPE } from '../config-stage.fake.js';
 import type { SourceFormat } from '../documents.js';
 import { KeyRing } from '../encryption/key-ring.js';
 import { RolloutController } from '../rollout/controller.js';

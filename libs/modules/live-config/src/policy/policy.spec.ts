@@ -1,5 +1,5 @@
+import { SCOPE } from '@corral/live-config/testing';
 import { describe, expect, it } from '@jest/globals';
-import { SCOPE } from '../config-stage.fake.js';
 import { KeyRing } from '../encryption/key-ring.js';
 import { ApprovalRequiredError, ForbiddenError } from '../errors.js';
 import { client, stage, store } from '../store-stage.fake.js';

@@ -1,6 +1,6 @@
-import { client, stage, store } from '../store-stage.fake.js';
+import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { SCOPE } from '../config-stage.fake.js';
+import { client, stage, store } from '../store-stage.fake.js';
 import type { SubscriptionOptions } from '../subscription/types.js';
 import { RolloutController } from './controller.js';
 import { createGates } from './gates.js';

@@ -1,8 +1,8 @@
-import { client, stage, store } from '../store-stage.fake.js';
-import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
-import { SCOPE } from '../config-stage.fake.js';
+import { SCOPE } from '@corral/live-config/testing';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { ConflictError, NotFoundError, ParseError, RolloutActiveError } from '../errors.js';
+import { client, stage, store } from '../store-stage.fake.js';
 import type { ConfigSubscription } from '../subscription/config-subscription.js';
 import { type Gate, RolloutController } from './controller.js';
 import type { RolloutSpec } from './spec.js';

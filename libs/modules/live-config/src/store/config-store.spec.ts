@@ -1,9 +1,9 @@
-import { client, stage, store } from '../store-stage.fake.js';
-import { randomBytes } from 'node:crypto';
+import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { SCOPE } from '../config-stage.fake.js';
+import { randomBytes } from 'node:crypto';
 import { KeyRing } from '../encryption/key-ring.js';
 import { ConflictError, NotFoundError, ParseError, ValidationError } from '../errors.js';
+import { client, stage, store } from '../store-stage.fake.js';
 
 const yaml = (name: string, content: string, profile?: string) =>
   ({ name, format: 'yaml', content, ...(profile === undefined ? {} : { profile }) }) as const;

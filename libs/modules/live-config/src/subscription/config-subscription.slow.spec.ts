@@ -1,9 +1,9 @@
-import { randomBytes } from 'node:crypto';
-import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
+import { ConfigStage, intercept, MemoryCopy, SCOPE } from '@corral/live-config/testing';
 import { ErrorCode } from '@corral/model';
 import type { Logger } from '@corral/primitives';
-import { ConfigStage, intercept, MemoryCopy, SCOPE } from '../config-stage.fake.js';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { randomBytes } from 'node:crypto';
 import { KeyRing } from '../encryption/key-ring.js';
 import type { ConfigStore } from '../store/config-store.js';
 import type { ConfigSnapshot } from './types.js';

@@ -1,8 +1,8 @@
-import { expect, it } from '@jest/globals';
 import { CallTimeoutError } from '@corral/client';
 import { silentLogger } from '@corral/primitives';
-import { platformOn } from '../lease/platforms.fake.js';
-import { RegistryStage } from '../registry-stage.fake.js';
+import { RegistryStage } from '@corral/registry/testing';
+import { platformOn } from '@corral/serving/testing';
+import { expect, it } from '@jest/globals';
 import { CheckReports } from './check-reports.js';
 
 it.each([

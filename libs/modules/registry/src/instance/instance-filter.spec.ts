@@ -1,6 +1,6 @@
+import { collect, RegistryStage } from '@corral/registry/testing';
 import { describe, expect, it } from '@jest/globals';
 import { checkFilter } from '../check-options.js';
-import { collect, RegistryStage } from '../registry-stage.fake.js';
 import type { ServiceUpdate } from '../watch/service-update.js';
 import { checkInstanceSpec } from './check-instance.js';
 import { decodeInstance, encodeInstance } from './curator-json.js';

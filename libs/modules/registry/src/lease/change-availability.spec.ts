@@ -1,7 +1,7 @@
+import { RegistryStage } from '@corral/registry/testing';
+import { LeaseKeeper } from '@corral/serving';
 import { expect, it } from '@jest/globals';
-import { RegistryStage } from '../registry-stage.fake.js';
 import { changeAvailability } from './change-availability.js';
-import { LeaseKeeper } from './lease-keeper.js';
 
 const TTL_MS = 10_000;
 

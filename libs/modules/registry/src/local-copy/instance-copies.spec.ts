@@ -1,12 +1,12 @@
+import { systemTimers } from '@corral/client';
+import { type Logger, silentLogger } from '@corral/primitives';
+import { collect, RegistryStage } from '@corral/registry/testing';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { systemTimers } from '@corral/client';
-import { type Logger, silentLogger } from '@corral/primitives';
 import { instanceOf } from '../instance/instance.fake.js';
 import { Registry } from '../registry.js';
-import { collect, RegistryStage } from '../registry-stage.fake.js';
 import { InstanceCopies } from './instance-copies.js';
 
 const web = { service: 'web', address: '127.0.0.1', port: 80 };

@@ -1,5 +1,5 @@
+import { RegistryStage } from '@corral/registry/testing';
 import { describe, expect, it } from '@jest/globals';
-import { RegistryStage } from '../registry-stage.fake.js';
 
 describe('the platforms of an ensemble', () => {
   it('know each other, and one whose znode an operator deletes registers again', async () => {

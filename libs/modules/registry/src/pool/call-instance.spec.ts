@@ -1,6 +1,6 @@
+import { RegistryStage } from '@corral/registry/testing';
 import { beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { CallFailedError, NoInstanceError } from '../errors.js';
-import { RegistryStage } from '../registry-stage.fake.js';
 import type { CallTarget, InstancePool, PoolCallOptions } from '../types.js';
 import { ServiceView } from '../watch/service-view.js';
 

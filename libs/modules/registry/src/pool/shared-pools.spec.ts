@@ -1,5 +1,5 @@
+import { RegistryStage } from '@corral/registry/testing';
 import { describe, expect, it } from '@jest/globals';
-import { RegistryStage } from '../registry-stage.fake.js';
 
 async function registryOfTwo() {
   const stage = new RegistryStage();

@@ -1,6 +1,5 @@
+import { type Actor, membersIn, RegistryStage, Storm, STORM_SEEDS } from '@corral/registry/testing';
 import { describe, expect, it } from '@jest/globals';
-import { type Actor, RegistryStage } from '../registry-stage.fake.js';
-import { membersIn, Storm, STORM_SEEDS } from '../storm.fake.js';
 import type { Registration } from '../types.js';
 
 /** A process that registers one instance, changes it, and leaves, and what the ensemble should say of it. */

@@ -1,9 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
 import { silentLogger } from '@corral/primitives';
+import { RegistryStage } from '@corral/registry/testing';
+import { HealthChecker, LeaseKeeper } from '@corral/serving';
+import { describe, expect, it } from '@jest/globals';
 import { InstanceExistsError } from '../errors.js';
-import { HealthChecker } from '../health/health-checker.js';
-import { LeaseKeeper } from '../lease/lease-keeper.js';
-import { RegistryStage } from '../registry-stage.fake.js';
 
 const db = { service: 'db', address: '127.0.0.5', port: 5432 };
 

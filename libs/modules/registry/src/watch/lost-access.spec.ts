@@ -1,7 +1,7 @@
 /** A server drops the watch events of a client that may not read the znode. */
-import { beforeEach, expect, it } from '@jest/globals';
 import { Perms } from '@corral/model';
-import { type Actor, collect, RegistryStage } from '../registry-stage.fake.js';
+import { type Actor, collect, RegistryStage } from '@corral/registry/testing';
+import { beforeEach, expect, it } from '@jest/globals';
 import type { ServiceUpdate } from './service-update.js';
 
 let stage: RegistryStage;

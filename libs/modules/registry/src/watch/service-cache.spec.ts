@@ -1,5 +1,5 @@
+import { collect, RegistryStage } from '@corral/registry/testing';
 import { expect, it } from '@jest/globals';
-import { collect, RegistryStage } from '../registry-stage.fake.js';
 
 it('a consumer never misses an instance that another session replaces', async () => {
   const stage = new RegistryStage();

@@ -1,11 +1,11 @@
+import { sourceFormatOf } from '@corral/importers';
 import type { DesiredScope, Scope } from '@corral/live-config';
 import { documentId, type StoredDocument } from '@corral/live-config/internal';
 import { describeSystemError } from '@corral/primitives';
 import { readdirSync } from 'node:fs';
 import { extname, join, parse } from 'node:path';
 import { CommandFailedError } from '../../../command.js';
-import { sourceFormatOf } from '../../../config-import/format-of.js';
-import { readTextFile } from '../../../config-import/read-text-file.js';
+import { readTextFile } from '../../../read-text-file.js';
 
 const IGNORED = /^(?:\.git.*|\.DS_Store|README(?:\.md)?)$/;
 const [DEFAULTS, SCHEMAS] = ['_defaults', '_schemas'];

@@ -1,7 +1,8 @@
-import { anyGrant, type Feature, inBatches, type Operation, readable } from '@corral/api/internal';
+import { anyGrant, type Feature, inBatches, type Operation } from '@corral/api/internal';
 import { Failover, type Transition } from '@corral/failover';
 import { EventLog, Journal } from '@corral/recipes/internal';
 import type { ServiceInstance } from '@corral/registry';
+import { readable } from '@corral/serving';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';

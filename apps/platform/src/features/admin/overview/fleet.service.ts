@@ -1,13 +1,6 @@
-import {
-  anyGrant,
-  type Feature,
-  mayDo,
-  type Nothing,
-  type Operation,
-  readable,
-  theService,
-} from '@corral/api/internal';
+import { anyGrant, type Feature, type Nothing, type Operation, theService } from '@corral/api/internal';
 import { EventLog } from '@corral/recipes/internal';
+import { mayDo, readable } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { sharedRead } from '../../../core/feeds/shared-read.js';

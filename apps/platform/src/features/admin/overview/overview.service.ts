@@ -1,14 +1,5 @@
-import {
-  anyGrant,
-  type Caller,
-  DEFAULTS,
-  type Feature,
-  mayDo,
-  type Nothing,
-  type Operation,
-  readable,
-  theNamespace,
-} from '@corral/api/internal';
+import { anyGrant, DEFAULTS, type Feature, type Nothing, type Operation, theNamespace } from '@corral/api/internal';
+import { type Caller, mayDo, readable } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';

@@ -1,6 +1,6 @@
-import { FeedPool } from '@corral/api/internal';
 import { Client } from '@corral/client';
 import { silentLogger } from '@corral/primitives';
+import { FeedPool } from '@corral/serving';
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { Host } from '../../../core/host/host.js';

@@ -10,8 +10,8 @@ import {
   type Operation,
   theNamespace,
 } from '@corral/api/internal';
+import { SpringImport, SpringView, type SpringWriteResult } from '@corral/importers';
 import { ConfigStore, type Scope } from '@corral/live-config';
-import { SpringImport, SpringView, type SpringWriteResult } from '@corral/live-config/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../../core/core.tokens.js';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';

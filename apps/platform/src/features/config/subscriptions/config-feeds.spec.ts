@@ -1,7 +1,7 @@
 import { TestEnsemble } from '@corral/client/testing';
 import { ConfigStore } from '@corral/live-config';
-import { SharedWatches } from '@corral/live-config/internal';
 import { silentLogger } from '@corral/primitives';
+import { SharedWatches } from '@corral/serving';
 import { expect, it, jest } from '@jest/globals';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ConfigFeeds } from './config-feeds.js';

@@ -1,7 +1,6 @@
-import { FeedPool } from '@corral/api/internal';
 import type { Scope } from '@corral/live-config';
 import { type Candidates, checkLabels, checkName } from '@corral/live-config/internal';
-import { ConfigTable, type ConfigTableOptions } from '@corral/live-config/server';
+import { ConfigTable, type ConfigTableOptions, FeedPool } from '@corral/serving';
 import { getHeapStatistics } from 'node:v8';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { unknownIfUnanswered } from '../../../core/errors/problem-of.js';

@@ -1,5 +1,5 @@
 import type { EffectiveDocument, PreflightQuestion, SoakQuestion } from '@corral/api';
-import { onceForEach } from '@corral/api/internal';
+import { onceForEach } from '@corral/serving';
 import type { FeedEvent } from '../../../core/feeds/feed.js';
 import type { FeedState } from '../../../core/operations/call.js';
 import { encodeAnswer } from '../../../transport/grpc/encoded-messages.js';

@@ -3,7 +3,7 @@
  * a while afterwards.
  */
 import { invalidField } from '@corral/api/internal';
-import type { SubscriberRegistration } from '@corral/live-config/server';
+import type { SubscriberRegistration } from '@corral/serving';
 import type { FeedTarget } from './config-feeds.js';
 
 /** Checks that a subscriber names its instance. `field` is the name of that field in the error. @throws ProblemError */

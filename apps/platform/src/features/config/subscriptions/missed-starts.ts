@@ -1,6 +1,6 @@
 import type { Scope } from '@corral/live-config';
 import { limits } from '@corral/live-config/internal';
-import type { Arrival, SessionlessSubscribers } from '@corral/live-config/server';
+import type { Arrival, SessionlessSubscribers } from '@corral/serving';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
 
 /** The oldest note is dropped beyond this number, because a process may never return to this platform. */

@@ -1,4 +1,4 @@
-import type { HostedConnection } from '@corral/live-config/server';
+import type { HostedConnection } from '@corral/serving';
 import type { Ensemble } from '../../../core/ensemble/ensemble.js';
 import type { FeedTarget } from './config-feeds.js';
 

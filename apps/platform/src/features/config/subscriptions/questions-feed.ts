@@ -1,6 +1,5 @@
 import type { SoakQuestion } from '@corral/api';
-import type { ChangeListener } from '@corral/api/internal';
-import type { HostedConnection, Questions } from '@corral/live-config/server';
+import type { ChangeListener, HostedConnection, Questions } from '@corral/serving';
 import type { Feed, FeedEvent } from '../../../core/feeds/feed.js';
 
 export type Preflight = NonNullable<Questions['preflight']>;

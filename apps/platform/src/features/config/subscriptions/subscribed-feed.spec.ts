@@ -1,4 +1,4 @@
-import type { ServedConfig } from '@corral/live-config/server';
+import type { ServedConfig } from '@corral/serving';
 import { describe, expect, it } from '@jest/globals';
 import { SharedEvents } from './shared-events.js';
 import { SubscribedFeed } from './subscribed-feed.js';

@@ -7,8 +7,8 @@ import {
   type InstanceIdentity,
   isKeyMissingText,
 } from '@corral/live-config/internal';
-import type { ConfigListener, ServedConfig } from '@corral/live-config/server';
 import { Listeners } from '@corral/primitives';
+import type { ConfigListener, ServedConfig } from '@corral/serving';
 import { unlessAborted } from '@corral/timing';
 import type { FeedEvent } from '../../../core/feeds/feed.js';
 import { ConfigFeed } from './config-feed.js';

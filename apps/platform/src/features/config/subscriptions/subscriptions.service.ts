@@ -1,14 +1,17 @@
 import type { PreflightQuestion } from '@corral/api';
-import { applicationOf, hasRole, invalidField, numbersOf, ownerOf, theNamespace } from '@corral/api/internal';
+import { applicationOf, invalidField, theNamespace } from '@corral/api/internal';
 import type { ConfigSnapshot, Scope } from '@corral/live-config';
 import { limits } from '@corral/live-config/internal';
 import {
   type Arrival,
+  hasRole,
   type HostedConnection,
+  numbersOf,
+  ownerOf,
   type SessionlessSubscriber,
   SessionlessSubscribers,
   type SubscriberRegistration,
-} from '@corral/live-config/server';
+} from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import type { Feed, FeedEvent } from '../../../core/feeds/feed.js';

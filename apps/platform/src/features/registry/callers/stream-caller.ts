@@ -1,6 +1,7 @@
-import { CALLER_HEADER, INSTANCE_NAME, invalidField, type Requester } from '@corral/api/internal';
+import { CALLER_HEADER, INSTANCE_NAME, invalidField } from '@corral/api/internal';
 import type { CallerIdentity, PoolOptions } from '@corral/registry';
 import { checkPoolOptions, type InstanceSelector } from '@corral/registry/internal';
+import type { Requester } from '@corral/serving';
 
 const KINDS = ['stream', 'proxy', 'template', 'observer'] as const;
 

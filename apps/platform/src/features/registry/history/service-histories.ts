@@ -2,7 +2,7 @@ import type { ServiceSummary } from '@corral/api';
 import { Listeners } from '@corral/primitives';
 import { EventLog } from '@corral/recipes/internal';
 import { Registry, type ServiceInstance } from '@corral/registry';
-import { AllServices } from '@corral/registry/internal';
+import { AllServices } from '@corral/serving';
 import { HostClock } from '@corral/timing';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';

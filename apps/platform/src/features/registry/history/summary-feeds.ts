@@ -1,5 +1,5 @@
 import type { ServiceSummaries } from '@corral/api';
-import { type Caller, mayDo } from '@corral/api/internal';
+import { type Caller, mayDo } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';

@@ -1,5 +1,6 @@
 import type { ServiceTraffic } from '@corral/api';
-import { type Caller, mayDo, theService, TRAFFIC, type TrafficOperations } from '@corral/api/internal';
+import { theService, TRAFFIC, type TrafficOperations } from '@corral/api/internal';
+import { type Caller, mayDo } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';

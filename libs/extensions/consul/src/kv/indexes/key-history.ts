@@ -1,8 +1,9 @@
-import { onceForEach } from '@corral/api/internal';
 import { KeyMissingError, LiveConfigError } from '@corral/live-config';
 import type { ReleaseNumbers } from '@corral/live-config/internal';
+import { onceForEach } from '@corral/serving';
 import type { Logger } from 'pino';
 import type { ScopeKeys } from '../../keys/scope-keys.js';
+import type { Ensemble } from '../../platform.js';
 import { type Checkpoint, readCheckpoint, type StoredCheckpoint, writeCheckpoint } from './index-checkpoints.js';
 import { advanceIndexes, indexesFrom, type KeyIndexes, rewindIndexes } from './key-indexes.js';
 import {
@@ -15,7 +16,6 @@ import {
   zxidOfMoment,
   zxidsOf,
 } from './release-timeline.js';
-import type { Ensemble } from '../../platform.js';
 
 /** This many states cover the stable release and the candidates of the application and of its defaults. */
 const RECENT_MAX = 4;

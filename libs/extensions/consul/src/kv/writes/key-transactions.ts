@@ -1,14 +1,16 @@
 import { ProblemError } from '@corral/api';
-import { actorOf, authorize, type Caller, mayDo, onBehalfOf } from '@corral/api/internal';
+import { onBehalfOf } from '@corral/api/internal';
 import { ConfigStore, ConflictError, RolloutActiveError, type Scope } from '@corral/live-config';
 import { describeScope, type JointPart, JointPublisher, trafficTargetValidators } from '@corral/live-config/internal';
 import { Backoff } from '@corral/primitives';
 import { Registry } from '@corral/registry';
+import { actorOf, authorize, type Caller, mayDo } from '@corral/serving';
 import { Inject, Injectable } from '@nestjs/common';
-import { editKeys, type KeyChange } from '../../keys/edit-keys.js';
-import { isInherited } from '../../keys/suppliers.js';
-import { isSameScope, mayHoldPrefix, namespaceOfKey, scopeOfKey } from '../../keys/key-place.js';
 import type { ConsulCall } from '../../http/consul-call.js';
+import { editKeys, type KeyChange } from '../../keys/edit-keys.js';
+import { isSameScope, mayHoldPrefix, namespaceOfKey, scopeOfKey } from '../../keys/key-place.js';
+import { isInherited } from '../../keys/suppliers.js';
+import { ConsulPlatform, Ensemble } from '../../platform.js';
 import { indexOfMoment } from '../indexes/release-timeline.js';
 import type { KvPair } from '../kv-request.js';
 import { pairOf, pairsOf } from '../kv-results.js';
@@ -24,7 +26,6 @@ import {
   UNRELEASED,
 } from './key-operations.js';
 import { type Transaction, WriteQueue } from './write-queue.js';
-import { ConsulPlatform, Ensemble } from '../../platform.js';
 
 const RETRY = { minMs: 4, maxMs: 64 };
 const COMMENT_KEY_LENGTH_MAX = 200;

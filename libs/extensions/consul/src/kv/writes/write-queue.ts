@@ -1,9 +1,9 @@
-import type { Caller } from '@corral/api/internal';
 import { describeScope } from '@corral/live-config/internal';
+import type { Caller } from '@corral/serving';
 import { isDeepStrictEqual } from 'node:util';
 import { scopeOfKey } from '../../keys/key-place.js';
-import { isOnTree, isWrite, type KeyOperation, type Outcome } from './key-operations.js';
 import type { ConsulPlatform } from '../../platform.js';
+import { isOnTree, isWrite, type KeyOperation, type Outcome } from './key-operations.js';
 
 /** A merged write is no larger than a transaction may be. */
 const MERGED_MAX = 128;

@@ -1,9 +1,9 @@
 /** The current release names the release that stands. An operator may delete or overwrite it: no subscriber loses its configuration, and writers go on. */
-import { client, stage, store } from '../../store-stage.fake.js';
-import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
-import { SCOPE } from '../../config-stage.fake.js';
+import { SCOPE } from '@corral/live-config/testing';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { RolloutController } from '../../rollout/controller.js';
+import { client, stage, store } from '../../store-stage.fake.js';
 
 const HOME = '/corral/config/shop/cart';
 const CURRENT = `${HOME}/current`;

@@ -1,7 +1,7 @@
 /** Contents are named by their hash and kept for many releases. One that an operator has overwritten is written again by the release that needs it. */
-import { randomBytes } from 'node:crypto';
+import { ConfigStage, SCOPE } from '@corral/live-config/testing';
 import { expect, it } from '@jest/globals';
-import { ConfigStage, SCOPE } from '../../config-stage.fake.js';
+import { randomBytes } from 'node:crypto';
 import { limits } from '../../limits.js';
 
 it.each([

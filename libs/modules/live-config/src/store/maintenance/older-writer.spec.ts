@@ -1,7 +1,7 @@
 /** While platforms are upgraded, an older Corral writes currentReleases without their backups. A current release that is lost then must not bring back what was before. */
-import { beforeEach, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
-import { ConfigStage, SCOPE } from '../../config-stage.fake.js';
+import { ConfigStage, SCOPE } from '@corral/live-config/testing';
+import { beforeEach, expect, it } from '@jest/globals';
 import { RolloutController } from '../../rollout/controller.js';
 import type { ConfigStore } from '../config-store.js';
 

@@ -1,8 +1,8 @@
 /** A publisher may die after any of its writes. Subscribers see the old release or the new one, whole, and life goes on. */
-import { randomBytes } from 'node:crypto';
-import { describe, expect, it } from '@jest/globals';
 import { type Client, ConnectionLossError } from '@corral/client';
-import { ConfigStage, DyingClient, intercept, SCOPE } from '../../config-stage.fake.js';
+import { ConfigStage, DyingClient, intercept, SCOPE } from '@corral/live-config/testing';
+import { describe, expect, it } from '@jest/globals';
+import { randomBytes } from 'node:crypto';
 import type { ConfigSubscription } from '../../subscription/config-subscription.js';
 import type { ConfigStore } from '../config-store.js';
 

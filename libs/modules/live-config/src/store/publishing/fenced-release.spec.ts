@@ -1,9 +1,9 @@
 /** A release that carries the fence of a grant is made only while the grant is held. */
-import { client, stage, store } from '../../store-stage.fake.js';
-import { expect, it } from '@jest/globals';
 import { FencedError } from '@corral/client';
+import { SCOPE } from '@corral/live-config/testing';
 import { Mutex } from '@corral/recipes';
-import { SCOPE } from '../../config-stage.fake.js';
+import { expect, it } from '@jest/globals';
+import { client, stage, store } from '../../store-stage.fake.js';
 
 it('is made by the holder of a lock, and by no other', async () => {
   const changes = [{ name: 'a', format: 'yaml', content: 'a: 1\n' }] as const;

@@ -1,10 +1,10 @@
-import { client, stage, store } from '../../store-stage.fake.js';
-import { randomBytes } from 'node:crypto';
+import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { SCOPE } from '../../config-stage.fake.js';
+import { randomBytes } from 'node:crypto';
 import type { DocumentWrite } from '../../documents.js';
 import { KeyRing } from '../../encryption/key-ring.js';
 import type { Scope } from '../../names.js';
+import { client, stage, store } from '../../store-stage.fake.js';
 import { ConfigSubscription } from '../../subscription/config-subscription.js';
 import type { ConfigStore } from '../config-store.js';
 

@@ -1,12 +1,12 @@
 /** A release obeys everything that was acknowledged before it began, although its member may lag. */
-import { client, stage, store } from '../../store-stage.fake.js';
-import { beforeEach, describe, expect, it } from '@jest/globals';
 import { type Client, ConnectionLossError } from '@corral/client';
+import { intercept, SCOPE } from '@corral/live-config/testing';
 import { Perms } from '@corral/model';
-import { intercept, SCOPE } from '../../config-stage.fake.js';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { KeyRing } from '../../encryption/key-ring.js';
 import { ApprovalRequiredError, RolloutActiveError, ValidationError } from '../../errors.js';
 import { CALLER } from '../../policy/identity.js';
+import { client, stage, store } from '../../store-stage.fake.js';
 import type { ConfigStore } from '../config-store.js';
 import type { ReleaseRequest, ReleaseResult } from '../types.js';
 

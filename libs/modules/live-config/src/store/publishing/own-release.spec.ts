@@ -1,10 +1,10 @@
 /** `publish` never takes its own release for that of another publisher. */
-import { client, stage, store } from '../../store-stage.fake.js';
-import { beforeEach, describe, expect, it } from '@jest/globals';
 import { ConnectionLossError } from '@corral/client';
-import { intercept, SCOPE } from '../../config-stage.fake.js';
+import { intercept, SCOPE } from '@corral/live-config/testing';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { ConfigClient } from '../../ensemble/client-port.js';
 import { ConflictError } from '../../errors.js';
+import { client, stage, store } from '../../store-stage.fake.js';
 
 const change = (name: string, a: number) =>
   ({ scope: SCOPE, changes: [{ name, format: 'yaml', content: `${name}: ${a}\n` }] }) as const;

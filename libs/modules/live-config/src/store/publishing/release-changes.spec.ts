@@ -1,6 +1,6 @@
-import { stage, store } from '../../store-stage.fake.js';
+import { SCOPE } from '@corral/live-config/testing';
 import { expect, it } from '@jest/globals';
-import { SCOPE } from '../../config-stage.fake.js';
+import { stage, store } from '../../store-stage.fake.js';
 
 const warningsOf = async (content: string) =>
   (await stage.run(store.publish({ scope: SCOPE, changes: [{ name: 'main', format: 'yaml', content }] }))).warnings;

@@ -1,16 +1,16 @@
 /** An application and the defaults of its namespace are released at the same moment: what stands afterwards satisfies the schema. */
-import { client, stage, store } from '../../store-stage.fake.js';
-import { randomBytes } from 'node:crypto';
+import { intercept, SCOPE } from '@corral/live-config/testing';
 import { describe, expect, it } from '@jest/globals';
-import { intercept, SCOPE } from '../../config-stage.fake.js';
+import { randomBytes } from 'node:crypto';
 import { KeyRing } from '../../encryption/key-ring.js';
 import { ValidationError } from '../../errors.js';
 import { limits } from '../../limits.js';
+import { client, stage, store } from '../../store-stage.fake.js';
 import { loadTrafficCheck } from '../../traffic/traffic-documents.js';
-import type { ConfigStore } from '../config-store.js';
-import { withinRequestSize } from './precondition.js';
 import type { ConfigValidator } from '../../validation/validate.js';
+import type { ConfigStore } from '../config-store.js';
 import type { ReleaseRequest } from '../types.js';
+import { withinRequestSize } from './precondition.js';
 
 const DEFAULTS = { namespace: 'shop' };
 const NOT_BOTH = { not: { required: ['a', 'b'] } };

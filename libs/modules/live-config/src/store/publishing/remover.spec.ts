@@ -1,9 +1,9 @@
 /** Removing a configuration on purpose: subscribers can tell it from damage, and it can be undone. */
-import { client, stage, store } from '../../store-stage.fake.js';
-import { beforeEach, describe, expect, it } from '@jest/globals';
 import { ConnectionLossError } from '@corral/client';
-import { intercept, SCOPE } from '../../config-stage.fake.js';
+import { intercept, SCOPE } from '@corral/live-config/testing';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { ConflictError, NotFoundError, RolloutActiveError } from '../../errors.js';
+import { client, stage, store } from '../../store-stage.fake.js';
 import type { ConfigStore } from '../config-store.js';
 
 const DAY_MS = 86_400_000;

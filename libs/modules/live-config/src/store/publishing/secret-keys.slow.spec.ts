@@ -1,11 +1,11 @@
-import { client, stage, store } from '../../store-stage.fake.js';
-import { randomBytes } from 'node:crypto';
+import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { SCOPE } from '../../config-stage.fake.js';
+import { randomBytes } from 'node:crypto';
 import type { DocumentChange, DocumentWrite, SourceFormat } from '../../documents.js';
 import { KeyRing } from '../../encryption/key-ring.js';
 import { SecretRecords } from '../../ensemble/secret-records.js';
 import type { Scope } from '../../names.js';
+import { client, stage, store } from '../../store-stage.fake.js';
 import { valueAt } from '../../values/look-up.js';
 import type { ConfigStore } from '../config-store.js';
 

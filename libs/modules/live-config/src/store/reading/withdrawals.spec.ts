@@ -1,5 +1,5 @@
+import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { SCOPE } from '../../config-stage.fake.js';
 import { NEVER_RELEASED } from '../../layout/current-release.js';
 import { EMPTY_RECORD } from '../../layout/record.js';
 import { client, stage, store } from '../../store-stage.fake.js';

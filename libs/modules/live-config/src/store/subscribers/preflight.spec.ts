@@ -1,10 +1,10 @@
-import { client, stage, store } from '../../store-stage.fake.js';
-import { randomBytes } from 'node:crypto';
+import { SCOPE } from '@corral/live-config/testing';
+import { testHost } from '@corral/serving/testing';
 import { beforeEach, expect, it } from '@jest/globals';
-import { SCOPE } from '../../config-stage.fake.js';
+import { randomBytes } from 'node:crypto';
 import { KeyRing } from '../../encryption/key-ring.js';
 import type { Scope } from '../../names.js';
-import { testHost } from '../../server/sessionless/test-host.fake.js';
+import { client, stage, store } from '../../store-stage.fake.js';
 import type { SnapshotValidator } from '../../subscription/types.js';
 
 const atMost = (max: number): SnapshotValidator[] => [

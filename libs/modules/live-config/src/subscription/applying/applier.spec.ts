@@ -1,6 +1,6 @@
-import { stage, store } from '../../store-stage.fake.js';
+import { MemoryCopy, SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { MemoryCopy, SCOPE } from '../../config-stage.fake.js';
+import { stage, store } from '../../store-stage.fake.js';
 import type { ReleaseRequest } from '../../store/types.js';
 import type { SubscriptionOptions } from '../types.js';
 

@@ -1,6 +1,6 @@
-import { stage, store } from '../../store-stage.fake.js';
+import { MemoryCopy, SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { MemoryCopy, SCOPE } from '../../config-stage.fake.js';
+import { stage, store } from '../../store-stage.fake.js';
 import type { SubscriptionOptions } from '../types.js';
 
 /** An instance with a handler that cannot connect to the URL `bad`, unless it is `tolerant`. */

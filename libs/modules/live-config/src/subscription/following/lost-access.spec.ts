@@ -1,8 +1,8 @@
 /** A server drops the watch event of a client that may not read the znode, and the watch with it. */
-import { beforeEach, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
+import { ConfigStage, SCOPE } from '@corral/live-config/testing';
 import { Perms } from '@corral/model';
-import { ConfigStage, SCOPE } from '../../config-stage.fake.js';
+import { beforeEach, expect, it } from '@jest/globals';
 import { ScopeReader } from '../../ensemble/scope-reader.js';
 
 let stage: ConfigStage;

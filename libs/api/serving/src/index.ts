@@ -1,0 +1,36 @@
+/** This package has no public API. Its exports are for Corral's own packages, and may change in any release. */
+export {
+  ANONYMOUS,
+  type Caller,
+  EVERYTHING,
+  type Grant,
+  hasRole,
+  limitKeyOf,
+  mayDo,
+  ownerOf,
+  readable,
+  type Requester,
+  type Role,
+  ROLES,
+} from './access/access.js';
+export { actorOf, authorOf } from './access/author.js';
+export { authorize, authorizeReader } from './access/authorize.js';
+export { RateLimiter } from './access/rate-limiter.js';
+export { acknowledgementOf, numbersOf } from './config/config-revision.js';
+export { ConfigTable, type ConfigTableOptions } from './config/config-table.js';
+export { type ConfigListener, ServedConfig } from './config/served-config.js';
+export { SharedWatches } from './config/shared-watches.js';
+export { type ChangeListener, ChangeSignal } from './feeds/change-signal.js';
+export { type Closeable, FeedPool } from './feeds/feed-pool.js';
+export { type Endpoint, endpointsOf } from './feeds/group-records.js';
+export { onceForEach } from './feeds/once-for-each.js';
+export { HealthChecker } from './health/health-checker.js';
+export { InstanceChecks } from './health/instance-checks.js';
+export { VanishedInstanceProber } from './health/vanished-instance-prober.js';
+export { AllServices } from './leases/all-services.js';
+export { type Changer, type GrantOptions, LeaseKeeper, type LeaseKeeperOptions } from './leases/lease-keeper.js';
+export type { RegistrationRef } from './leases/listed-leases.js';
+export type { Questions } from './subscribers/held-record.js';
+export type { Arrival, SessionlessSubscriber } from './subscribers/hosted-record.js';
+export { SessionlessSubscribers, type SessionlessSubscribersOptions } from './subscribers/sessionless-subscribers.js';
+export type { HostedConnection, SubscriberRegistration } from './subscribers/subscriber-records.js';

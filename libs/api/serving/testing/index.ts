@@ -1,0 +1,2 @@
+export * from './platforms.js';
+export * from './test-host.js';

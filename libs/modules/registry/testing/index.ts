@@ -1,0 +1,2 @@
+export * from './registry-stage.js';
+export * from './storm.js';
