@@ -109,7 +109,7 @@ module.exports = {
       // Every ConfigStore rejects invalid traffic policies, also in a program that knows no platform, so that check needs their schema.
       from: {
         path: `^${anyOf(homesWhere((layer) => layer.floor === 'module'))}/`,
-        pathNot: '^libs/modules/live-config/src/traffic/',
+        pathNot: '^libs/modules/live-config/src/plan/traffic/',
       },
       to: { path: '^libs/[^/]+/(consul|mesh|xds)/' },
     },

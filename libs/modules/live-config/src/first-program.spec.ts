@@ -1,10 +1,10 @@
 import type { Client } from '@corral/client';
 import { ConfigStage } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { ConflictError, InvalidInputError, ParseError } from './errors.js';
 import { publish, type PublishDocumentOptions } from './store/publishing/publish.js';
 import { subscribe } from './subscription/subscribe.js';
 import type { SubscribeOptions } from './subscription/types.js';
+import { ConflictError, InvalidInputError, ParseError } from './values/errors.js';
 
 let stage: ConfigStage;
 let client: Client;

@@ -6,8 +6,8 @@ import type { Client } from '@corral/client';
 import { seeded } from '@corral/client/testing';
 import { ConfigStage, SCOPE } from '@corral/live-config/testing';
 import { expect, it } from '@jest/globals';
-import { RolloutController } from './rollout/controller.js';
-import { createGates } from './rollout/gates.js';
+import { RolloutController } from './controller/controller.js';
+import { createGates } from './controller/gates.js';
 import type { ConfigStore } from './store/config-store.js';
 import type { ConfigSubscription } from './subscription/config-subscription.js';
 

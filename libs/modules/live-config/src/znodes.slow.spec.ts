@@ -9,12 +9,12 @@ import { testHost } from '@corral/serving/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { limits } from './limits.js';
-import { CALLER } from './policy/identity.js';
-import { RolloutController } from './rollout/controller.js';
+import { RolloutController } from './controller/controller.js';
 import type { ConfigStore } from './store/config-store.js';
+import { CALLER } from './store/policy/identity.js';
 import type { ConfigSubscription } from './subscription/config-subscription.js';
 import type { ConfigSnapshot } from './subscription/types.js';
+import { limits } from './values/limits.js';
 
 const LISTED = listedZnodes(readFileSync(new URL('../README.md', import.meta.url), 'utf8'), 'Configuration znodes');
 /** This value is random, so it needs two znodes even after compression. */

@@ -1,13 +1,13 @@
 /** Reads the keys of stored documents for a merge. */
-import { rewriteSecrets } from '../background/offload.js';
-import type { EncryptableDocument } from '../encryption/encrypted-document.js';
-import { isEncrypted } from '../encryption/encrypted-value.js';
-import type { DocumentEntry } from '../layout/record.js';
-import { type SecretsContext, unlessUnreadable } from '../store/publishing/secret-holders.js';
+import { rewriteSecrets } from '../records/offload.js';
+import type { DocumentEntry } from '../records/record.js';
+import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
+import { isEncrypted } from '../values/encryption/encrypted-value.js';
 import { isTree } from '../values/tree.js';
 import type { State } from './inputs.js';
-import { type PlacedValue, placedKeysOf } from './merge-keys.js';
+import { placedKeysOf, type PlacedValue } from './merge-keys.js';
 import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
+import { type SecretsContext, unlessUnreadable } from './secret-holders.js';
 
 /** A document with its secrets revealed. */
 export interface Side {

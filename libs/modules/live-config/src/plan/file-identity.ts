@@ -2,11 +2,11 @@
  * Decides which remembered file a change continues. A known name decides. Otherwise the content does, as when git finds a rename.
  * A wrong guess would delete the keys of another file, so a doubtful case is refused.
  */
-import { InvalidInputError } from '../errors.js';
-import { documentId } from '../names.js';
-import type { PreparedChange } from '../store/publishing/draft.js';
+import { InvalidInputError } from '../values/errors.js';
+import { documentId } from '../values/names.js';
 import type { ConfigValue } from '../values/tree.js';
 import { reveal, type Side, sideOf } from './document-keys.js';
+import type { PreparedChange } from './draft.js';
 import type { Change, State } from './inputs.js';
 import { isSameValue } from './merge-keys.js';
 import { filesInForce, FOLDER } from './supplies.js';

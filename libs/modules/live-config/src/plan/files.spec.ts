@@ -1,16 +1,16 @@
 import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import type { DocumentWrite } from '../documents.js';
-import { KeyRing } from '../encryption/key-ring.js';
-import { ScopeReader } from '../ensemble/scope-reader.js';
-import { encodeCurrentRelease } from '../layout/current-release.js';
-import { releasePath } from '../layout/paths.js';
-import { encodeRecord, encodeRecordZnode, type ReleaseRecord } from '../layout/record.js';
+import { encodeCurrentRelease } from '../records/current-release.js';
+import { releasePath } from '../records/paths.js';
+import { encodeRecord, encodeRecordZnode, type ReleaseRecord } from '../records/record.js';
+import type { ReleaseRequest, ReleaseResult } from '../records/types.js';
 import { client, stage } from '../store-stage.fake.js';
 import type { ConfigStore } from '../store/config-store.js';
-import type { ReleaseRequest, ReleaseResult } from '../store/types.js';
-import { plannedRelease } from './planned-release.js';
-import { hasChanges } from './planner.js';
+import { plannedRelease } from '../store/planning/planned-release.js';
+import { hasChanges } from '../store/planning/planner.js';
+import type { DocumentWrite } from '../values/documents.js';
+import { KeyRing } from '../values/encryption/key-ring.js';
+import { ScopeReader } from '../znodes/scope-reader.js';
 import type { PlanRequest, ScopePlan } from './types.js';
 
 const ringOf = (...ids: string[]): KeyRing => new KeyRing(ids.map((id) => ({ id, key: Buffer.alloc(32, id) })));

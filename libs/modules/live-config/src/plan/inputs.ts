@@ -1,9 +1,9 @@
 /** The two arguments of `plan`. */
-import type { DeclaredKeys } from '../declarations/declared-keys.js';
-import type { EncryptableDocument } from '../encryption/encrypted-document.js';
-import type { DocumentEntry, ReleaseRecord } from '../layout/record.js';
-import type { SecretsContext } from '../store/publishing/secret-holders.js';
-import type { ReleaseRequest } from '../store/types.js';
+import type { DocumentEntry, ReleaseRecord } from '../records/record.js';
+import type { ReleaseRequest } from '../records/types.js';
+import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
+import type { DeclaredKeys } from '../values/keys/declared-keys.js';
+import type { SecretsContext } from './secret-holders.js';
 import type { Supplies } from './supplies.js';
 
 export type Change = Pick<

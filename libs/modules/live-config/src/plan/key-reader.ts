@@ -1,14 +1,14 @@
-import { rewriteSecrets } from '../background/offload.js';
-import type { EncryptableDocument } from '../encryption/encrypted-document.js';
-import { type ChangedKey, changedKeysOf, differingNames, type FlatKeys, flatKeysOf } from '../keys/key-names.js';
-import { EMPTY_RECORD, type ReleaseRecord } from '../layout/record.js';
-import { documentId } from '../names.js';
-import { readIntact, type SecretsContext, unlessUnreadable } from '../store/publishing/secret-holders.js';
-import type { Draft } from '../store/publishing/draft.js';
-import { inlineOf } from '../store/publishing/release-check.js';
-import type { DocumentKeyName } from '../store/types.js';
+import { rewriteSecrets } from '../records/offload.js';
+import { EMPTY_RECORD, type ReleaseRecord } from '../records/record.js';
+import type { DocumentKeyName } from '../records/types.js';
+import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
+import { type ChangedKey, changedKeysOf, differingNames, type FlatKeys, flatKeysOf } from '../values/keys/key-names.js';
+import { documentId } from '../values/names.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
+import type { Draft } from './draft.js';
+import { inlineOf } from './release-check.js';
 import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
+import { readIntact, type SecretsContext, unlessUnreadable } from './secret-holders.js';
 
 /** Reads documents as keys in the clear, and parses each only once. It lives for one plan, because it holds secrets. */
 export class KeyReader {

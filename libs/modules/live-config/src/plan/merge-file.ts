@@ -2,21 +2,21 @@
  * A file changes only what has changed in that file. Its documents are merged with the stored ones as in git, and the common ancestor is
  * what the file has last supplied. `supplies.ts` remembers that, and `merge-keys.ts` has the rule for one key.
  */
-import { rewriteSecrets } from '../background/offload.js';
-import { budgetOf } from '../background/run-in-background.js';
-import { hasEncryptedValues } from '../encryption/encrypted-document.js';
-import { isEncrypted } from '../encryption/encrypted-value.js';
-import { InvalidInputError } from '../errors.js';
-import type { DocumentEntry, Supply } from '../layout/record.js';
-import { describeScope, documentId } from '../names.js';
-import { type PreparedChange, type PreparedWrite, prepareWrite } from '../store/publishing/draft.js';
-import { unlessUnreadable } from '../store/publishing/secret-holders.js';
-import type { DocumentKeyName } from '../store/types.js';
+import { rewriteSecrets } from '../records/offload.js';
+import type { DocumentEntry, Supply } from '../records/record.js';
+import type { DocumentKeyName } from '../records/types.js';
+import { budgetOf } from '../values/background/run-in-background.js';
+import { isSame } from '../values/diff/masked-diff.js';
+import { hasEncryptedValues } from '../values/encryption/encrypted-document.js';
+import { isEncrypted } from '../values/encryption/encrypted-value.js';
+import { InvalidInputError } from '../values/errors.js';
+import { describeScope, documentId } from '../values/names.js';
+import { reveal, type Side, sideOf } from './document-keys.js';
+import { type PreparedChange, type PreparedWrite, prepareWrite } from './draft.js';
 import type { Change, State } from './inputs.js';
-import { isSame } from './masked-diff.js';
 import { isSameValue, mergeKeys, type PlacedKeys } from './merge-keys.js';
 import { haveSameValues, WHOLE_DOCUMENT, withKeys } from './restore-keys.js';
-import { reveal, type Side, sideOf } from './document-keys.js';
+import { unlessUnreadable } from './secret-holders.js';
 import { filesInForce, FOLDER } from './supplies.js';
 
 export interface MergedFile {

@@ -1,7 +1,7 @@
 /** The three-way merge of a file, on the keys of one document. Secrets are in the clear here, with their mark. */
 import { isDeepStrictEqual } from 'node:util';
-import { isList } from '../editing/key-path.js';
-import { ENCRYPT_MARK } from '../encryption/encrypted-document.js';
+import { isList } from '../values/editing/key-path.js';
+import { ENCRYPT_MARK } from '../values/encryption/encrypted-document.js';
 import { isFlagDefinition } from '../values/flags.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 

@@ -1,7 +1,7 @@
-import type { ScopeReader } from '../ensemble/scope-reader.js';
-import { InvalidInputError } from '../errors.js';
-import { describeScope, type Scope } from '../names.js';
-import { skipUnreadable } from '../store/publishing/application-warnings.js';
+import { InvalidInputError } from '../values/errors.js';
+import { describeScope, type Scope } from '../values/names.js';
+import type { ScopeReader } from '../znodes/scope-reader.js';
+import { skipUnreadable } from './application-warnings.js';
 
 /** Below this length, one letter makes another word, as in `cart` and `card`. */
 const WORD_LENGTH_MIN = 5;

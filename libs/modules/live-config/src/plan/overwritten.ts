@@ -1,8 +1,8 @@
 /** Finds the emergencies that a rollback would undo. */
 import { isDeepStrictEqual } from 'node:util';
-import type { FlatKeys } from '../keys/key-names.js';
-import { releasesBackwards } from '../store/reading/withdrawals.js';
-import type { OutsideEdit } from '../store/types.js';
+import type { OutsideEdit } from '../records/types.js';
+import type { FlatKeys } from '../values/keys/key-names.js';
+import { releasesBackwards } from '../znodes/withdrawals.js';
 import type { KeyReader } from './key-reader.js';
 
 const EDITS_MAX = 20;

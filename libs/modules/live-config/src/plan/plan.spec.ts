@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { KeyRing } from '../encryption/key-ring.js';
 import { client, stage, store } from '../store-stage.fake.js';
 import type { ConfigStore } from '../store/config-store.js';
-import { plannedRelease } from './planned-release.js';
-import { hasChanges } from './planner.js';
+import { plannedRelease } from '../store/planning/planned-release.js';
+import { hasChanges } from '../store/planning/planner.js';
+import { KeyRing } from '../values/encryption/key-ring.js';
 import type { DesiredScope, PlanRequest } from './types.js';
 
 const namespace = 'shop';

@@ -6,31 +6,26 @@
  * 2. A value keeps its type (`editing/typed-value.ts`), and a secret stays secret (`keep-secrets.ts`).
  * 3. A change that cannot take effect is refused (`refusals.ts`). `publisher.ts` adds the verdicts of schemas and of running replicas.
  */
-import { rewriteSecrets } from '../background/offload.js';
-import type { TimeBudget } from '../background/run-in-background.js';
-import { DeclaredKeys } from '../declarations/declared-keys.js';
-import type { EncryptableDocument } from '../encryption/encrypted-document.js';
-import { InvalidInputError } from '../errors.js';
-import { isBlank } from '../formats/blank.js';
-import { resolveEdits } from '../keys/resolve-edits.js';
-import type { ReleaseRecord, Supply } from '../layout/record.js';
-import { byId, documentId } from '../names.js';
-import { applyChanges, type Draft, type PreparedChange, prepareChanges } from '../store/publishing/draft.js';
-import { keepSecrets } from '../store/publishing/keep-secrets.js';
-import { withSchemas } from '../store/publishing/release-builders.js';
-import {
-  readInherited,
-  readIntact,
-  type SecretsContext,
-  unlessUnreadable,
-} from '../store/publishing/secret-holders.js';
+import { rewriteSecrets } from '../records/offload.js';
+import type { ReleaseRecord, Supply } from '../records/record.js';
+import type { TimeBudget } from '../values/background/run-in-background.js';
+import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
+import { InvalidInputError } from '../values/errors.js';
+import { isBlank } from '../values/formats/blank.js';
+import { DeclaredKeys } from '../values/keys/declared-keys.js';
+import { byId, documentId } from '../values/names.js';
 import type { ConfigValue } from '../values/tree.js';
+import { applyChanges, type Draft, prepareChanges, type PreparedChange } from './draft.js';
 import { identifyFile } from './file-identity.js';
 import type { Change, State } from './inputs.js';
+import { keepSecrets } from './keep-secrets.js';
 import { KeyReader } from './key-reader.js';
 import { type MergedFile, mergeFile } from './merge-file.js';
 import { checkEffect, checkKeepsFiles, checkSpelling } from './refusals.js';
+import { withSchemas } from './release-builders.js';
+import { resolveEdits } from './resolve-edits.js';
 import { findSecretCopies } from './secret-copies.js';
+import { readInherited, readIntact, type SecretsContext, unlessUnreadable } from './secret-holders.js';
 import { fileOf, NO_SUPPLIES, readSupplies } from './supplies.js';
 import { checkReaders } from './unread-keys.js';
 

@@ -1,11 +1,11 @@
 import { SCOPE } from '@corral/live-config/testing';
 import { describe, expect, it } from '@jest/globals';
-import type { SourceFormat } from '../documents.js';
-import { KeyRing } from '../encryption/key-ring.js';
-import { RolloutController } from '../rollout/controller.js';
-import { WATCH_MS_DEFAULT } from '../rollout/watch/release-watch.js';
+import { RolloutController } from '../controller/controller.js';
+import { WATCH_MS_DEFAULT } from '../records/release-watch.js';
+import type { ReleaseRequest, ReleaseResult } from '../records/types.js';
 import { client, stage, store } from '../store-stage.fake.js';
-import type { ReleaseRequest, ReleaseResult } from '../store/types.js';
+import type { SourceFormat } from '../values/documents.js';
+import { KeyRing } from '../values/encryption/key-ring.js';
 import { isSlipOf } from './mistyped-scope.js';
 
 const request = (

@@ -1,20 +1,20 @@
 /** Refuses the values that would not reach a program as their author means them. Only new values count, so stored ones never block a change. */
 import { isDeepStrictEqual } from 'node:util';
-import { budgetOf } from '../background/run-in-background.js';
-import { overridesDocument, overrideWarning } from '../effective.js';
-import type { EncryptableDocument } from '../encryption/encrypted-document.js';
-import { parseInBackground } from '../ensemble/content-cache.js';
-import { InvalidInputError } from '../errors.js';
-import { documentId, type Scope } from '../names.js';
+import { parseInBackground } from '../records/content-cache.js';
+import { budgetOf } from '../values/background/run-in-background.js';
+import { overridesDocument, overrideWarning } from '../values/effective.js';
+import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
+import { InvalidInputError } from '../values/errors.js';
 import { hasEmptyShare } from '../values/flags.js';
 import { leavesOf } from '../values/json-pointer.js';
+import { documentId, type Scope } from '../values/names.js';
 import { REMOVE_MARK } from '../values/removals.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
+import { isDocumentMask } from './draft.js';
 import type { State } from './inputs.js';
 import type { KeyReader } from './key-reader.js';
 import { valuesOf } from './restore-keys.js';
 import { filesInForce } from './supplies.js';
-import { isDocumentMask } from '../store/publishing/draft.js';
 
 const WARNINGS_MAX = 10;
 const SWITCH = /^(?:true|false|yes|no|on|off)$/iu;

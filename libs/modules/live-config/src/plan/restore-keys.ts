@@ -1,16 +1,16 @@
 /** Gives a document the values that a merge has chosen, and keeps its comments and its order where that is possible. */
 import { isDeepStrictEqual } from 'node:util';
-import { budgetOf } from '../background/run-in-background.js';
-import type { EncryptableDocument } from '../encryption/encrypted-document.js';
-import { parseInBackground, valueCache } from '../ensemble/content-cache.js';
-import { InvalidInputError } from '../errors.js';
-import { editInBackground } from '../keys/resolve-edits.js';
-import type { KeyEdit } from '../keys/types.js';
-import { sha256 } from '../layout/content.js';
-import type { Scope } from '../names.js';
+import { parseInBackground, valueCache } from '../records/content-cache.js';
+import { sha256 } from '../records/content.js';
+import { budgetOf } from '../values/background/run-in-background.js';
+import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
+import { InvalidInputError } from '../values/errors.js';
+import type { KeyEdit } from '../values/keys/types.js';
 import { mergeTrees } from '../values/merge.js';
+import type { Scope } from '../values/names.js';
 import type { ConfigTree, ConfigValue } from '../values/tree.js';
 import { type PlacedKeys, placedKeysOf } from './merge-keys.js';
+import { editInBackground } from './resolve-edits.js';
 
 /** A document without keys, such as a plain text, counts as one key with this name. */
 export const WHOLE_DOCUMENT = '';

@@ -1,14 +1,14 @@
 /** A secret is often replaced because it has leaked, so a copy of the old one must not stay in force above the new one. */
-import { overridesDocument } from '../effective.js';
-import { type EncryptableDocument, hasEncryptedValues } from '../encryption/encrypted-document.js';
-import { describeScope, documentId } from '../names.js';
-import { warnOfEach } from '../store/publishing/application-warnings.js';
-import { readIntact, type SecretsContext } from '../store/publishing/secret-holders.js';
+import { overridesDocument } from '../values/effective.js';
+import { type EncryptableDocument, hasEncryptedValues } from '../values/encryption/encrypted-document.js';
 import { leavesOf } from '../values/json-pointer.js';
+import { describeScope, documentId } from '../values/names.js';
 import type { ConfigValue } from '../values/tree.js';
+import { warnOfEach } from './application-warnings.js';
 import { reveal } from './document-keys.js';
 import { isSameValue, isSecret } from './merge-keys.js';
 import type { Surroundings } from './refusals.js';
+import { readIntact, type SecretsContext } from './secret-holders.js';
 
 /** Describes each profile and application that overrides a replaced secret with its old value. Any other value is a secret of its own. */
 export async function findSecretCopies(

@@ -1,15 +1,15 @@
 /** Decides how a change reaches its subscribers. Every way of publishing and every preview calls `planStaging`, so they cannot disagree. */
-import { describeScope, type Scope } from '../names.js';
-import { type NamespacePolicy, type RolloutChoice, rolloutUnder } from '../policy/policy.js';
+import type { PlannedGroup } from '../records/planned-group.js';
+import { judgingOf } from '../records/release-watch.js';
+import { REQUESTS, type StageSpec } from '../records/rollout-spec.js';
+import { type RolloutState, startRollout } from '../records/rollout-state.js';
+import { hasLabels } from '../records/select.js';
 import type { Group } from '../rollout/groups.js';
-import { beginStage, seatStandIns, selectedOf } from '../rollout/seats.js';
-import { hasLabels } from '../rollout/select.js';
-import { REQUESTS, type StageSpec } from '../rollout/spec.js';
-import { type RolloutState, startRollout } from '../rollout/state.js';
-import { judgingOf } from '../rollout/watch/release-watch.js';
 import { countProblemOf } from '../rollout/requests/survey.js';
-import { evidenceKindOf } from '../store/subscribers/rollout-evidence.js';
-import type { PlannedGroup } from './planned-group.js';
+import { evidenceKindOf } from '../rollout/rollout-evidence.js';
+import { beginStage, seatStandIns, selectedOf } from '../rollout/seats.js';
+import { describeScope, type Scope } from '../values/names.js';
+import { type NamespacePolicy, type RolloutChoice, rolloutUnder } from './policy.js';
 import type { StagingPlan } from './types.js';
 
 const NAMES_MAX = 100;

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type LevelDocument, mergeLevels } from '../effective.js';
-import { type FlatKeys, flatKeysOf } from '../keys/key-names.js';
-import { knownProfileSets } from '../validation/validate.js';
+import { type LevelDocument, mergeLevels } from '../values/effective.js';
+import { type FlatKeys, flatKeysOf } from '../values/keys/key-names.js';
+import { knownProfileSets } from '../values/validation/validate.js';
 
 /** The documents of a scope before and after a plan. */
 export type Levels = readonly [before: readonly LevelDocument[], after: readonly LevelDocument[]];

@@ -3,10 +3,10 @@
  * the supplies of all files of its scope, and the collector keeps the newest such record. Other releases record nothing, so an edit or a
  * rollback leaves the memory as it is. Only a document that somebody deletes outside an emergency is forgotten.
  */
-import type { FolderClaim, ScopeReader } from '../ensemble/scope-reader.js';
-import type { DocumentEntry, ReleaseRecord, Supply } from '../layout/record.js';
-import { documentId, type Scope } from '../names.js';
-import type { ReleaseRequest } from '../store/types.js';
+import type { DocumentEntry, ReleaseRecord, Supply } from '../records/record.js';
+import type { ReleaseRequest } from '../records/types.js';
+import { documentId, type Scope } from '../values/names.js';
+import type { FolderClaim, ScopeReader } from '../znodes/scope-reader.js';
 
 /** The name under which a folder is remembered. The name of a single file has a colon. */
 export const FOLDER = 'folder';

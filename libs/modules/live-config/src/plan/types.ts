@@ -1,10 +1,10 @@
 import type { CallOptions } from '@corral/client';
-import type { DocumentDiff } from '../diff/documents.js';
-import type { DocumentWrite } from '../documents.js';
-import type { Scope } from '../names.js';
-import type { RolloutSpec, StageSpec } from '../rollout/spec.js';
-import type { DocumentKeyName, OutsideEdit, ReleaseRequest } from '../store/types.js';
-import type { PlannedGroup } from './planned-group.js';
+import type { PlannedGroup } from '../records/planned-group.js';
+import type { RolloutSpec, StageSpec } from '../records/rollout-spec.js';
+import type { DocumentKeyName, OutsideEdit, ReleaseRequest } from '../records/types.js';
+import type { DocumentDiff } from '../values/diff/documents.js';
+import type { DocumentWrite } from '../values/documents.js';
+import type { Scope } from '../values/names.js';
 
 /** The documents and schemas that an application should have. Without `application`, they are the defaults of the namespace. */
 export interface DesiredScope {

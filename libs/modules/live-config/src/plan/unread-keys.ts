@@ -1,8 +1,8 @@
-import type { DeclaredKeys } from '../declarations/declared-keys.js';
-import { unreadInWords } from '../declarations/describe.js';
-import type { EncryptableDocument } from '../encryption/encrypted-document.js';
-import { InvalidInputError } from '../errors.js';
-import { documentId } from '../names.js';
+import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
+import { InvalidInputError } from '../values/errors.js';
+import type { DeclaredKeys } from '../values/keys/declared-keys.js';
+import { unreadInWords } from '../values/keys/describe.js';
+import { documentId } from '../values/names.js';
 import type { Surroundings } from './refusals.js';
 
 /** The search for a similar name is slow, so a file with more new keys than this has only the first ones checked. */

@@ -1,11 +1,11 @@
 import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
+import { RolloutController } from '../controller/controller.js';
+import { createGates } from '../controller/gates.js';
+import type { StageSpec } from '../records/rollout-spec.js';
+import { bucketOf } from '../records/select.js';
 import { client, stage, store } from '../store-stage.fake.js';
 import type { SubscriptionOptions } from '../subscription/types.js';
-import { RolloutController } from './controller.js';
-import { createGates } from './gates.js';
-import { bucketOf } from './select.js';
-import type { StageSpec } from './spec.js';
 
 /** None of these instances falls within the first 5 % for release 2. */
 const IDS = ['a', 'b', 'c', 'd', 'e'].filter((id) => bucketOf(2, id) >= 5).slice(0, 3);

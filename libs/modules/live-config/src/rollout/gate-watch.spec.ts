@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
+import { startRollout } from '../records/rollout-state.js';
 import { type GateReading, GateWatch, type Uptake } from './gate-watch.js';
-import { startRollout } from './state.js';
 
 const STATE = startRollout(2, 1, [{ select: { percent: 5 }, soakMs: 60_000, gate: 'smoke' }], 0);
 

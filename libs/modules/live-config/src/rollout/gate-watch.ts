@@ -1,5 +1,4 @@
-import type { GateVerdict, RolloutState } from './state.js';
-import { stageOf } from './state.js';
+import { type GateVerdict, type RolloutState, stageOf } from '../records/rollout-state.js';
 
 /** A program may answer badly for this long after it has got a release, while it reconnects or fills its caches. */
 export const WARM_UP_MS = 10_000;

@@ -1,8 +1,8 @@
 /** Groups subscribers by the effective configuration that they run, because a canary proves something only about its own configuration. */
-import type { Ack } from '../layout/ack.js';
-import type { RegisteredProcess } from './registered-process.js';
-import { hasLabels } from './select.js';
-import type { StageSelector } from './spec.js';
+import type { Ack } from '../records/ack.js';
+import type { RegisteredProcess } from '../records/registered-process.js';
+import type { StageSelector } from '../records/rollout-spec.js';
+import { hasLabels } from '../records/select.js';
 
 /** The present subscribers of each application that has any. */
 export type Fleet = ReadonlyMap<string, readonly Ack[]>;

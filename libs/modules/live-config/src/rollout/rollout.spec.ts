@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { InvalidInputError } from '../errors.js';
-import { bucketOf, seesCandidate } from './select.js';
-import { checkRolloutSpec, type StageSpec } from './spec.js';
-import { abortRollout, promoteRollout, type RolloutState, startRollout } from './state.js';
+import { checkRolloutSpec, type StageSpec } from '../records/rollout-spec.js';
+import { abortRollout, promoteRollout, type RolloutState, startRollout } from '../records/rollout-state.js';
+import { bucketOf, seesCandidate } from '../records/select.js';
+import { InvalidInputError } from '../values/errors.js';
 
 const canary: StageSpec = { name: 'canary', select: { labels: { tier: 'canary' } }, soakMs: 1000, gate: 'healthy' };
 const tenth: StageSpec = { select: { percent: 10 }, soakMs: 500 };

@@ -1,9 +1,9 @@
 import { expect, it } from '@jest/globals';
-import type { Ack } from '../layout/ack.js';
-import { decodeStages } from '../layout/stored-stages.js';
+import type { Ack } from '../records/ack.js';
+import { type RolloutState, startRollout } from '../records/rollout-state.js';
+import { decodeStages } from '../records/stored-stages.js';
 import { groupsOf } from './groups.js';
 import { beginStage, selectedOf } from './seats.js';
-import { type RolloutState, startRollout } from './state.js';
 
 function groupOf(size: number, more: Partial<Ack> = { incarnation: 'one' }) {
   const fleet = Array.from({ length: size }, (_, i) => ({

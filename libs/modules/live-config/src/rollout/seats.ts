@@ -1,9 +1,9 @@
 /** Chooses the canaries of a stage. The choice is stored as seats, so that plans, controllers and subscribers all know the same ones. */
-import type { Ack } from '../layout/ack.js';
+import type { Ack } from '../records/ack.js';
+import { type RolloutState, type Seat, stageOf } from '../records/rollout-state.js';
+import { bucketOf, hasLabels, seesCandidate } from '../records/select.js';
 import { DUTY_RANKS, type Group, isRegistered } from './groups.js';
-import { bucketOf, hasLabels, seesCandidate } from './select.js';
 import { awaitsRestart, isRunning } from './soak-evidence.js';
-import { type RolloutState, type Seat, stageOf } from './state.js';
 import type { Trial } from './trials.js';
 
 /** A seat changes hands at most this often, because the release may be what makes its canaries leave. */

@@ -1,9 +1,9 @@
-import type { Ack } from '../layout/ack.js';
-import { needsRestart } from '../subscription/applying/needs-restart.js';
+import type { Ack } from '../records/ack.js';
+import { needsRestart } from '../records/needs-restart.js';
+import { APPLIED, CONFIRMED } from '../records/rollout-spec.js';
+import { type Seat, stageOf } from '../records/rollout-state.js';
+import { seesCandidate } from '../records/select.js';
 import { type Group, isRegistered } from './groups.js';
-import { seesCandidate } from './select.js';
-import { APPLIED, CONFIRMED } from './spec.js';
-import { type Seat, stageOf } from './state.js';
 import { releaseAt, soakKey, type Trial, trialKey } from './trials.js';
 
 /** Returns how far `now`, by default the time, has advanced since the first of the consecutive rounds that have stated this fact. */

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Ack } from '../layout/ack.js';
-import type { Ending } from '../layout/ending.js';
+import type { Ack } from '../records/ack.js';
+import type { Ending } from '../records/ending.js';
+import type { StageSpec } from '../records/rollout-spec.js';
+import { type RolloutStep, startRollout } from '../records/rollout-state.js';
 import { WARM_UP_MS } from './gate-watch.js';
-import type { StageSpec } from './spec.js';
 import { type StageFacts, StageJudge } from './stage-judge.js';
-import { type RolloutStep, startRollout } from './state.js';
 
 const SOAK_MS = 20_000;
 const TIMEOUT_MS = 30_000;

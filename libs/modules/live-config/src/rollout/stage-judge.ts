@@ -9,12 +9,14 @@
  * in the `current` znode. From that state, each subscriber computes whether the stage includes it (`select.ts`). `seats.ts` chooses the
  * canaries, `soak-evidence.ts` reads their reports, and `gate-watch.ts` decides which answers of the gate are about the release.
  */
-import type { Ack } from '../layout/ack.js';
-import { type Ending, isAbrupt } from '../layout/ending.js';
-import { limits } from '../limits.js';
-import { withEvidence } from '../store/subscribers/rollout-evidence.js';
+import type { Ack } from '../records/ack.js';
+import { type Ending, isAbrupt } from '../records/ending.js';
+import { GATE_TIMEOUT_MS_DEFAULT } from '../records/rollout-spec.js';
+import { leaveStage, rollBack, type RolloutState, type RolloutStep, stageOf } from '../records/rollout-state.js';
+import { limits } from '../values/limits.js';
 import { type GateAnswer, type GateReading, GateWatch } from './gate-watch.js';
 import { type Audience, type Fleet, type Group, groupsOf, withChosenCopies } from './groups.js';
+import { withEvidence } from './rollout-evidence.js';
 import {
   beginStage,
   fillSeats,
@@ -27,8 +29,6 @@ import {
   selectedOf,
 } from './seats.js';
 import { isEntangled, isRejecting, observeSeats, type SeatReport, type Stopwatch } from './soak-evidence.js';
-import { GATE_TIMEOUT_MS_DEFAULT } from './spec.js';
-import { leaveStage, rollBack, type RolloutState, type RolloutStep, stageOf } from './state.js';
 import { type Trial, trialKey } from './trials.js';
 
 /** A stage gets at least this timeout even with a `gateTimeoutMs` of 0, because evidence takes a few rounds to arrive. */

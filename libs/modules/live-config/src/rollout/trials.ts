@@ -1,11 +1,11 @@
 /** The running rollouts, as a subscriber and its platform see them. */
-import type { ReleaseNumbers } from '../layout/acknowledgement.js';
-import type { CurrentRelease } from '../layout/current-release.js';
-import type { CountQuestion } from './requests/records.js';
-import { seesCandidate } from './select.js';
-import type { InstanceIdentity } from './spec.js';
-import { type RolloutState, stageOf } from './state.js';
-import { earlierReleaseFor } from './watch/release-watch.js';
+import type { ReleaseNumbers } from '../records/acknowledgement.js';
+import type { CountQuestion } from '../records/counts.js';
+import type { CurrentRelease } from '../records/current-release.js';
+import { earlierReleaseFor } from '../records/release-watch.js';
+import type { InstanceIdentity } from '../records/rollout-spec.js';
+import { type RolloutState, stageOf } from '../records/rollout-state.js';
+import { seesCandidate } from '../records/select.js';
 
 /** A release belongs to one of two levels: the application itself, or the defaults of its namespace. */
 export type Level = 'defaults' | 'own';

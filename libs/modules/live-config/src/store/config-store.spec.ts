@@ -1,9 +1,9 @@
 import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
-import { KeyRing } from '../encryption/key-ring.js';
-import { ConflictError, NotFoundError, ParseError, ValidationError } from '../errors.js';
 import { client, stage, store } from '../store-stage.fake.js';
+import { KeyRing } from '../values/encryption/key-ring.js';
+import { ConflictError, NotFoundError, ParseError, ValidationError } from '../values/errors.js';
 
 const yaml = (name: string, content: string, profile?: string) =>
   ({ name, format: 'yaml', content, ...(profile === undefined ? {} : { profile }) }) as const;

@@ -1,10 +1,6 @@
 /** Validates the options of a `ConfigStore` and its calls. Each function throws an `InvalidInputError` that names the option. */
 import type { OptionNames } from '@corral/primitives';
-import { checkWhole } from '../check-value.js';
-import type { ConfigClient } from '../ensemble/client-port.js';
-import { checkText } from '../names.js';
-import { checkOptionNames } from '../option-names.js';
-import { withTrafficCheck } from '../traffic/traffic-documents.js';
+import { withTrafficCheck } from '../plan/traffic/traffic-documents.js';
 import type {
   ConfigStoreOptions,
   PublishOptions,
@@ -12,8 +8,12 @@ import type {
   ReleaseRequest,
   RemoveOptions,
   RollbackOptions,
-} from './types.js';
-import { clockOf } from '../clock.js';
+} from '../records/types.js';
+import { checkWhole } from '../values/check-value.js';
+import { checkText } from '../values/names.js';
+import { checkOptionNames } from '../values/option-names.js';
+import type { ConfigClient } from '../znodes/client-port.js';
+import { clockOf } from '../znodes/clock.js';
 
 const STORE_OPTIONS: OptionNames<ConfigStoreOptions> = {
   author: true,

@@ -1,15 +1,15 @@
-import type { ConfigClient } from '../ensemble/client-port.js';
-import { ScopeReader } from '../ensemble/scope-reader.js';
-import { PolicyStore } from '../policy/policy-store.js';
-import { ProposalStore } from '../policy/proposal-store.js';
+import { ReleaseCheck, type ReleaseCheckInputs } from '../plan/release-check.js';
+import type { ConfigStoreOptions } from '../records/types.js';
+import type { ConfigClient } from '../znodes/client-port.js';
+import { ScopeReader } from '../znodes/scope-reader.js';
 import { Collector } from './maintenance/collector.js';
+import { PolicyStore } from './policy/policy-store.js';
+import { ProposalStore } from './policy/proposal-store.js';
 import type { PublisherInputs } from './publishing/publisher.js';
-import { ReleaseCheck, type ReleaseCheckInputs } from './publishing/release-check.js';
 import { ReleaseWriter } from './publishing/release-writer.js';
 import { checkStoreOptions } from './store-options.js';
 import { Preflight } from './subscribers/preflight.js';
 import { Subscribers } from './subscribers/subscribers.js';
-import type { ConfigStoreOptions } from './types.js';
 
 export type StoreParts = PublisherInputs & ReleaseCheckInputs & Required<Pick<ConfigStoreOptions, 'clock'>>;
 

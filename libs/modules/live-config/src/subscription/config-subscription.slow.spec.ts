@@ -4,8 +4,8 @@ import { ErrorCode } from '@corral/model';
 import type { Logger } from '@corral/primitives';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
-import { KeyRing } from '../encryption/key-ring.js';
 import type { ConfigStore } from '../store/config-store.js';
+import { KeyRing } from '../values/encryption/key-ring.js';
 import type { ConfigSnapshot } from './types.js';
 
 let stage: ConfigStage;

@@ -1,8 +1,8 @@
 /** Why a subscriber has no configuration to start with, in words. */
 import { CallTimeoutError, type UnreachedServer } from '@corral/client';
-import { isKeyMissingText } from '../encryption/key-missing.js';
-import { ConfigNotReadyError } from '../errors.js';
-import { describeScope, type Scope } from '../names.js';
+import { isKeyMissingText } from '../values/encryption/key-missing.js';
+import { ConfigNotReadyError } from '../values/errors.js';
+import { describeScope, type Scope } from '../values/names.js';
 import type { SubscriptionFailure } from './types.js';
 
 /** No release was acceptable. `rejections` begins with the current one. */

@@ -1,7 +1,7 @@
 /** The interface between the rules of a subscription and the source of its releases, which is the ensemble or the platforms. */
-import type { Declaration } from '../declarations/declaration.js';
-import type { ReleaseNumbers, Remarks } from '../layout/acknowledgement.js';
+import type { ReleaseNumbers, Remarks } from '../records/acknowledgement.js';
 import type { RequestCounter } from '../rollout/requests/request-counter.js';
+import type { Declaration } from '../values/keys/declaration.js';
 import type { SubscriberCallbacks } from './applying/subscriber-callbacks.js';
 import type { SavedState } from './snapshots/local-copy.js';
 import type { Origin, SubscriberState } from './snapshots/snapshot.js';

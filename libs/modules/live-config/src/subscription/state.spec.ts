@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { toDetails } from '../layout/acknowledgement.js';
+import { toDetails } from '../records/acknowledgement.js';
 import { currentSnapshot, initialState, type SubscriptionEvent, transition } from './state.js';
 import { deriveStatus } from './status.js';
 import type { ConfigSnapshot } from './types.js';

@@ -5,7 +5,7 @@
  *     phase:    waiting -> running -> [applying -> running ->] notifying -> running
  *     verdict:  open -> settled | invalid -> open
  */
-import { isSame, type ReleaseNumbers } from '../layout/acknowledgement.js';
+import { isSame, type ReleaseNumbers } from '../records/acknowledgement.js';
 import type { ConfigSnapshot, SubscriptionFailure } from './types.js';
 
 /** The snapshot that the program runs, which its handlers have accepted. */

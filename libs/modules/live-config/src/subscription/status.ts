@@ -1,6 +1,6 @@
 /** Derives what a subscription reports from its state. */
-import { NO_RELEASE, type Remarks } from '../layout/acknowledgement.js';
-import type { Reservations } from './applying/needs-restart.js';
+import { NO_RELEASE, type Remarks } from '../records/acknowledgement.js';
+import type { Reservations } from '../records/needs-restart.js';
 import type { SubscriberStatus } from './release-source.js';
 import { isSameIfGiven, type SubscriptionState } from './state.js';
 

@@ -1,7 +1,7 @@
-import { checkMs } from '../check-value.js';
-import { clockOf } from '../clock.js';
-import type { ConfigClient } from '../ensemble/client-port.js';
-import { checkScope, type Scope } from '../names.js';
+import { checkMs } from '../values/check-value.js';
+import { checkScope, type Scope } from '../values/names.js';
+import type { ConfigClient } from '../znodes/client-port.js';
+import { clockOf } from '../znodes/clock.js';
 import { ConfigSubscription } from './config-subscription.js';
 import { startTimedOut } from './not-ready.js';
 import type { SubscribeOptions } from './types.js';

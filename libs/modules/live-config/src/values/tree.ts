@@ -1,5 +1,5 @@
-import { InvalidInputError, TooLargeError } from '../errors.js';
-import { limits } from '../limits.js';
+import { InvalidInputError, TooLargeError } from './errors.js';
+import { limits } from './limits.js';
 
 /** A configuration value: any JSON value. */
 export type ConfigValue = string | number | boolean | null | readonly ConfigValue[] | ConfigTree;

@@ -1,5 +1,6 @@
 /** Turns the answers of subscribers into what each has counted since it was last read. An answer that comes late loses nothing. */
-import type { Ack } from '../../layout/ack.js';
+import type { Ack } from '../../records/ack.js';
+import type { CountAnswer, RequestCounts, RouteCounts } from '../../records/counts.js';
 import { WARM_UP_MS } from '../gate-watch.js';
 import {
   addTo,
@@ -15,7 +16,6 @@ import {
   ROUTES_MAX,
   subtractRoutes,
 } from '../routes/histogram.js';
-import type { CountAnswer, RequestCounts, RouteCounts } from './records.js';
 
 /** Subscribers can report any count, and the work of a comparison grows with it. */
 const COUNT_MAX = 1e12;

@@ -1,6 +1,7 @@
 import type { HostClock } from '@corral/timing';
-import type { ReleaseNumbers } from '../../layout/acknowledgement.js';
-import type { RequestOutcome } from '../../subscription/reporting/request-outcome.js';
+import type { ReleaseNumbers } from '../../records/acknowledgement.js';
+import type { CountAnswer, CountQuestion, RouteCounts } from '../../records/counts.js';
+import type { RequestOutcome } from '../../records/request-outcome.js';
 import { WARM_UP_MS } from '../gate-watch.js';
 import {
   addTo,
@@ -16,7 +17,6 @@ import {
   subtractRoutes,
   sumsOf,
 } from '../routes/histogram.js';
-import type { CountAnswer, CountQuestion, RouteCounts } from './records.js';
 
 /** The past is large and hardly changes, so it is repeated only for a controller that has missed it. */
 const ROUNDS_PER_PAST = 4;

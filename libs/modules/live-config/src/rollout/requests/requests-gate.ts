@@ -1,8 +1,8 @@
+import type { RequestComparison, RequestCounts } from '../../records/counts.js';
+import { AUTO } from '../../records/rollout-spec.js';
+import type { RolloutState } from '../../records/rollout-state.js';
 import type { GateAnswer } from '../gate-watch.js';
 import { UNKNOWN_PATHS } from '../routes/histogram.js';
-import type { RolloutState } from '../state.js';
-import { AUTO } from '../spec.js';
-import type { RequestComparison, RequestCounts } from './records.js';
 import { surveyOf } from './survey.js';
 
 const REMEDIES: Partial<Record<string, string>> = {

@@ -1,10 +1,10 @@
 import type { HostClock } from '@corral/timing';
-import type { Ack } from '../../layout/ack.js';
+import type { Ack } from '../../records/ack.js';
+import type { CountAnswer, RequestComparison } from '../../records/counts.js';
+import { type RolloutState, startRollout } from '../../records/rollout-state.js';
 import type { Group } from '../groups.js';
 import { sumsOf } from '../routes/histogram.js';
-import { type RolloutState, startRollout } from '../state.js';
 import { countQuestionsOf } from '../trials.js';
-import type { CountAnswer, RequestComparison } from './records.js';
 import { RequestCounter } from './request-counter.js';
 import { autoResultOf } from './requests-gate.js';
 import { StageSurvey } from './survey.js';

@@ -1,15 +1,15 @@
 /** Collects the counts of the gates `requests` and `auto`, round by round, in the state of the rollout. */
-import type { Ack } from '../../layout/ack.js';
+import type { Ack } from '../../records/ack.js';
+import type { RequestComparison, RequestCounts, RequestSurvey } from '../../records/counts.js';
+import type { SetAsideReport } from '../../records/registered-process.js';
+import { type RolloutState, stageOf } from '../../records/rollout-state.js';
+import { bucketOf } from '../../records/select.js';
 import { type Group, registryIdOf } from '../groups.js';
-import type { SetAsideReport } from '../registered-process.js';
 import { ALL_REQUESTS, countsOf } from '../routes/histogram.js';
 import { RouteHistory } from '../routes/route-history.js';
 import { selectedOf } from '../seats.js';
-import { bucketOf } from '../select.js';
 import { isRunning } from '../soak-evidence.js';
-import { type RolloutState, stageOf } from '../state.js';
 import { releaseAt, type Trial, trialKey } from '../trials.js';
-import type { RequestComparison, RequestCounts, RequestSurvey } from './records.js';
 import { judgeGroup } from './verdict.js';
 
 /** This many canaries and this many peers are asked, over all groups. Each answer is a write, so a large fleet is only sampled. */

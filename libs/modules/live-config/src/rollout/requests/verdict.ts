@@ -3,6 +3,10 @@
  * if a caller keeps setting one aside. While there is a doubt, or the canaries have yet to get what their peers do, the gate waits for more
  * requests, up to its last look. It never passes a canary that is silent or set aside.
  */
+import type { RequestComparison } from '../../records/counts.js';
+import type { JudgingOptions } from '../../records/release-watch.js';
+import { AUTO, GATE_TIMEOUT_MS_DEFAULT } from '../../records/rollout-spec.js';
+import { type RolloutState, stageOf } from '../../records/rollout-state.js';
 import { shareOf } from '../routes/chance.js';
 import {
   ALL_REQUESTS,
@@ -17,10 +21,6 @@ import { MARGIN, type Symptom } from '../routes/lines.js';
 import { compareRoutes } from '../routes/route-comparison.js';
 import type { RouteHistory } from '../routes/route-history.js';
 import { findWorseRoutes } from '../routes/route-rule.js';
-import { AUTO, GATE_TIMEOUT_MS_DEFAULT } from '../spec.js';
-import { type RolloutState, stageOf } from '../state.js';
-import type { JudgingOptions } from '../watch/release-watch.js';
-import type { RequestComparison } from './records.js';
 
 /** A gate passes a group with few requests only after this time, in which some more may come. */
 const OBSERVED_MS_MIN = 30_000;

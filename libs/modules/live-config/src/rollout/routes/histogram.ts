@@ -3,8 +3,8 @@
  * of duration. The first class ends at 33 ms, each further one at √3 times the end of the one before, and the last is for requests that hang.
  * A long download or event does not hang, so it falls into the class before that one.
  */
-import type { RequestOutcome } from '../../subscription/reporting/request-outcome.js';
-import type { RequestCounts } from '../requests/records.js';
+import type { RequestCounts } from '../../records/counts.js';
+import type { RequestOutcome } from '../../records/request-outcome.js';
 
 export type Histogram = readonly number[];
 /** The histograms of several routes, by their names. */

@@ -1,4 +1,4 @@
-import type { RouteComparison, RouteFigures } from '../requests/records.js';
+import type { RouteComparison, RouteFigures } from '../../records/counts.js';
 import {
   ALL_REQUESTS,
   countsOf,

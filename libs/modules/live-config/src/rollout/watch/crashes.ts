@@ -3,13 +3,13 @@
  * once, and so proves nothing. A release is a likely cause if several successors crash too, or if replicas that got it at different times have
  * lasted equally long, as with a leak.
  */
-import type { Ack } from '../../layout/ack.js';
-import { NO_RELEASE, type ReleaseNumbers } from '../../layout/acknowledgement.js';
-import type { Ending } from '../../layout/ending.js';
-import { listed } from '../../store/subscribers/rollout-evidence.js';
+import type { Ack } from '../../records/ack.js';
+import { NO_RELEASE, type ReleaseNumbers } from '../../records/acknowledgement.js';
+import type { Ending } from '../../records/ending.js';
 import { type Group, isRegistered } from '../groups.js';
 import type { Reading } from '../requests/readings.js';
 import { FAILURE_MS } from '../requests/verdict.js';
+import { listed } from '../rollout-evidence.js';
 import type { Suspicion } from './experiment.js';
 
 /** In a large fleet some process always ends, so at least this share of an application must crash. */

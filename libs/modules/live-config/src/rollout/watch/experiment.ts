@@ -4,14 +4,14 @@
  * so the replica returns to the release, and going back has helped if the fault returns too. It never has if something else gets worse.
  * Crashes leave no rest to compare with, because every process that starts goes back. So one survivor returns, and must crash again.
  */
-import type { ReleaseRef } from '../../layout/record.js';
+import type { ReleaseRef } from '../../records/record.js';
+import type { GoingBack } from '../../records/release-watch.js';
 import type { Reading } from '../requests/readings.js';
 import { chanceOf, pooled, type Sample, shareOf } from '../routes/chance.js';
 import { mergeRoutes, type RouteHistograms } from '../routes/histogram.js';
 import { MARGIN } from '../routes/lines.js';
 import { RouteHistory } from '../routes/route-history.js';
 import { type Finding, findWorseRoutes, LAST_CHANCE, PROVEN_CHANCE } from '../routes/route-rule.js';
-import type { GoingBack } from './release-watch.js';
 
 /** A comparison needs this time, in which harm can show too. A recovery of all must last longer, because many incidents come in waves. */
 const [COMPARED_MS, RECOVERED_MS] = [20_000, 50_000];

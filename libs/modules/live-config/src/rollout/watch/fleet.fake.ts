@@ -1,11 +1,11 @@
 import type { HostClock } from '@corral/timing';
-import type { Ack } from '../../layout/ack.js';
-import type { Ending } from '../../layout/ending.js';
-import type { ReleaseRef } from '../../layout/record.js';
+import type { Ack } from '../../records/ack.js';
+import type { Ending } from '../../records/ending.js';
+import type { ReleaseRef } from '../../records/record.js';
+import { basesOf, earlierReleaseFor, type ReleaseWatch, startWatch } from '../../records/release-watch.js';
 import type { Duty } from '../groups.js';
 import { RequestCounter } from '../requests/request-counter.js';
 import { countQuestionsOf } from '../trials.js';
-import { basesOf, earlierReleaseFor, type ReleaseWatch, startWatch } from './release-watch.js';
 import { WatchJudge } from './watch-judge.js';
 
 /** A dead process stays listed for this long, unless another takes its name. */

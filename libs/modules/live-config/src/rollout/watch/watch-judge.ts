@@ -3,9 +3,10 @@
  * So every release is watched for crashes, and for routes, jobs and calls that do worse than before it. That makes it a suspect, and
  * `experiment.ts` then tests whether it is the cause. The judge does no I/O; `release-watcher.ts` does.
  */
-import type { ReleaseNumbers } from '../../layout/acknowledgement.js';
-import { type Ending, isAbrupt } from '../../layout/ending.js';
-import type { ReleaseRef } from '../../layout/record.js';
+import type { ReleaseNumbers } from '../../records/acknowledgement.js';
+import { type Ending, isAbrupt } from '../../records/ending.js';
+import type { ReleaseRef } from '../../records/record.js';
+import { basesOf, type ReleaseWatch, WATCH_MS_DEFAULT } from '../../records/release-watch.js';
 import type { Group } from '../groups.js';
 import type { Reading } from '../requests/readings.js';
 import { periodMsOf, sampleOf } from '../requests/survey.js';
@@ -16,7 +17,6 @@ import { findWorseRoutes } from '../routes/route-rule.js';
 import { type Level, releaseAt, watchKey } from '../trials.js';
 import { ReplicaRoll } from './crashes.js';
 import { ENDED, Experiment, HELPED, NO_HELP, type Suspicion } from './experiment.js';
-import { basesOf, type ReleaseWatch, WATCH_MS_DEFAULT } from './release-watch.js';
 
 /** By this time after the end, a dead replica is known to be lost. */
 const ROLL_CALL_MS_MAX = 60_000;

@@ -1,14 +1,14 @@
 import { type MultiOperation, ops } from '@corral/client';
 import type { HostClock } from '@corral/timing';
-import { pruneDeclarations } from '../../declarations/declaration-store.js';
-import { type ConfigClient, withSignal } from '../../ensemble/client-port.js';
-import { pruneEndings } from '../../ensemble/endings.js';
-import { childrenOf } from '../../ensemble/ensure-znodes.js';
-import { partPath, type ScopeReader } from '../../ensemble/scope-reader.js';
-import type { CurrentRelease } from '../../layout/current-release.js';
-import { releaseOfName } from '../../layout/paths.js';
-import type { Scope } from '../../names.js';
 import { readSupplies } from '../../plan/supplies.js';
+import type { CurrentRelease } from '../../records/current-release.js';
+import { releaseOfName } from '../../records/paths.js';
+import type { Scope } from '../../values/names.js';
+import { type ConfigClient, withSignal } from '../../znodes/client-port.js';
+import { pruneDeclarations } from '../../znodes/declaration-store.js';
+import { pruneEndings } from '../../znodes/endings.js';
+import { childrenOf } from '../../znodes/ensure-znodes.js';
+import { partPath, type ScopeReader } from '../../znodes/scope-reader.js';
 import { isRace } from '../publishing/release-writer.js';
 
 /** An unused content is kept until it is this old, because its publisher may be about to release it. */

@@ -2,7 +2,7 @@
 import type { Client } from '@corral/client';
 import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { RolloutController } from '../../rollout/controller.js';
+import { RolloutController } from '../../controller/controller.js';
 import { client, stage, store } from '../../store-stage.fake.js';
 
 const HOME = '/corral/config/shop/cart';

@@ -2,7 +2,7 @@
 import { ConfigStage, SCOPE } from '@corral/live-config/testing';
 import { expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
-import { limits } from '../../limits.js';
+import { limits } from '../../values/limits.js';
 
 it.each([
   ['one znode', 100],

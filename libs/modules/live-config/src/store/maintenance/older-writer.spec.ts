@@ -2,7 +2,7 @@
 import type { Client } from '@corral/client';
 import { ConfigStage, SCOPE } from '@corral/live-config/testing';
 import { beforeEach, expect, it } from '@jest/globals';
-import { RolloutController } from '../../rollout/controller.js';
+import { RolloutController } from '../../controller/controller.js';
 import type { ConfigStore } from '../config-store.js';
 
 const HOME = '/corral/config/shop/cart';

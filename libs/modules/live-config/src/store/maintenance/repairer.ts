@@ -1,22 +1,26 @@
 import { type MultiOperation, ops } from '@corral/client';
 import type { Logger } from '@corral/primitives';
-import { type ConfigClient, withSignal } from '../../ensemble/client-port.js';
-import { writeContents } from '../../ensemble/content-writer.js';
-import { ensureScope } from '../../ensemble/ensure-znodes.js';
-import { currentReleaseWrites } from '../../ensemble/current-release-recovery.js';
-import type { ScopeReader, CurrentZnode } from '../../ensemble/scope-reader.js';
-import { IntegrityError } from '../../errors.js';
-import { type ContentRef, reencodeContent } from '../../layout/content.js';
-import { releasePath, removedPath, rolloutsPath } from '../../layout/paths.js';
-import { decodeCurrentRelease, encodeCurrentReleaseBackup, type CurrentRelease } from '../../layout/current-release.js';
+import { type ContentRef, reencodeContent } from '../../records/content.js';
 import {
+  type CurrentRelease,
+  decodeCurrentRelease,
+  encodeCurrentReleaseBackup,
+} from '../../records/current-release.js';
+import { releasePath, removedPath, rolloutsPath } from '../../records/paths.js';
+import {
+  decodeRecordZnode,
   encodeRecord,
+  encodeRecordZnode,
   type ReleaseRecord,
   type ReleaseRef,
-  decodeRecordZnode,
-  encodeRecordZnode,
-} from '../../layout/record.js';
-import { describeScope, type Scope } from '../../names.js';
+} from '../../records/record.js';
+import { IntegrityError } from '../../values/errors.js';
+import { describeScope, type Scope } from '../../values/names.js';
+import { type ConfigClient, withSignal } from '../../znodes/client-port.js';
+import { writeContents } from '../../znodes/content-writer.js';
+import { currentReleaseWrites } from '../../znodes/current-release-recovery.js';
+import { ensureScope } from '../../znodes/ensure-znodes.js';
+import type { CurrentZnode, ScopeReader } from '../../znodes/scope-reader.js';
 import { isRace } from '../publishing/release-writer.js';
 import { ScopeIndex } from './scope-index.js';
 

@@ -1,11 +1,11 @@
-import { rewriteSecrets } from '../../background/offload.js';
-import { budgetOf } from '../../background/run-in-background.js';
-import { checkOneOf } from '../../check-value.js';
-import type { DocumentFormat } from '../../documents.js';
-import type { KeyRing } from '../../encryption/key-ring.js';
-import { InvalidInputError } from '../../errors.js';
-import type { DocumentKey, Scope } from '../../names.js';
-import { prepareChanges } from './draft.js';
+import { prepareChanges } from '../../plan/draft.js';
+import { rewriteSecrets } from '../../records/offload.js';
+import { budgetOf } from '../../values/background/run-in-background.js';
+import { checkOneOf } from '../../values/check-value.js';
+import type { DocumentFormat } from '../../values/documents.js';
+import type { KeyRing } from '../../values/encryption/key-ring.js';
+import { InvalidInputError } from '../../values/errors.js';
+import type { DocumentKey, Scope } from '../../values/names.js';
 
 const FORMATS = ['yaml', 'json', 'properties', 'text'] as const satisfies DocumentFormat[];
 

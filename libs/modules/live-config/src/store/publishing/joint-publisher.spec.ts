@@ -1,9 +1,9 @@
 import { ConnectionLossError } from '@corral/client';
 import { intercept } from '@corral/live-config/testing';
 import { expect, it } from '@jest/globals';
-import type { ConfigClient } from '../../ensemble/client-port.js';
-import { ConflictError } from '../../errors.js';
 import { client, stage, store } from '../../store-stage.fake.js';
+import { ConflictError } from '../../values/errors.js';
+import type { ConfigClient } from '../../znodes/client-port.js';
 import { JointPublisher } from './joint-publisher.js';
 
 const CHANGES = [{ name: 'main', format: 'yaml', content: 'a: 1\n' }] as const;

@@ -3,12 +3,12 @@ import { type Client, ConnectionLossError } from '@corral/client';
 import { intercept, SCOPE } from '@corral/live-config/testing';
 import { Perms } from '@corral/model';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { KeyRing } from '../../encryption/key-ring.js';
-import { ApprovalRequiredError, RolloutActiveError, ValidationError } from '../../errors.js';
-import { CALLER } from '../../policy/identity.js';
+import type { ReleaseRequest, ReleaseResult } from '../../records/types.js';
 import { client, stage, store } from '../../store-stage.fake.js';
+import { KeyRing } from '../../values/encryption/key-ring.js';
+import { ApprovalRequiredError, RolloutActiveError, ValidationError } from '../../values/errors.js';
 import type { ConfigStore } from '../config-store.js';
-import type { ReleaseRequest, ReleaseResult } from '../types.js';
+import { CALLER } from '../policy/identity.js';
 
 const ROOT = '/corral/config';
 const CANARY = { stages: [{ select: { percent: 50 }, soakMs: 1000 }] };

@@ -2,9 +2,9 @@
 import { ConnectionLossError } from '@corral/client';
 import { intercept, SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import type { ConfigClient } from '../../ensemble/client-port.js';
-import { ConflictError } from '../../errors.js';
 import { client, stage, store } from '../../store-stage.fake.js';
+import { ConflictError } from '../../values/errors.js';
+import type { ConfigClient } from '../../znodes/client-port.js';
 
 const change = (name: string, a: number) =>
   ({ scope: SCOPE, changes: [{ name, format: 'yaml', content: `${name}: ${a}\n` }] }) as const;

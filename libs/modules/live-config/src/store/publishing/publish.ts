@@ -1,14 +1,14 @@
 import type { OptionNames } from '@corral/primitives';
-import type { SourceFormat } from '../../documents.js';
-import type { ConfigClient } from '../../ensemble/client-port.js';
-import { InvalidInputError } from '../../errors.js';
-import { asValues } from '../../formats/scalars.js';
-import { type Scope, typeName } from '../../names.js';
-import { checkOptionNames } from '../../option-names.js';
-import { type ConfigTree, checkTree, isTree } from '../../values/tree.js';
+import type { ConfigStoreOptions, PublishOptions, ReleaseRequest, ReleaseResult } from '../../records/types.js';
+import type { SourceFormat } from '../../values/documents.js';
+import { InvalidInputError } from '../../values/errors.js';
+import { asValues } from '../../values/formats/scalars.js';
+import { type Scope, typeName } from '../../values/names.js';
+import { checkOptionNames } from '../../values/option-names.js';
+import { checkTree, type ConfigTree, isTree } from '../../values/tree.js';
+import type { ConfigClient } from '../../znodes/client-port.js';
 import { ConfigStore } from '../config-store.js';
 import { PUBLISH_OPTIONS, RELEASE_REQUEST } from '../store-options.js';
-import type { ConfigStoreOptions, PublishOptions, ReleaseRequest, ReleaseResult } from '../types.js';
 
 /** Which document is written, and how it is released. */
 export interface PublishDocumentOptions

@@ -1,21 +1,21 @@
 import { isDeepStrictEqual } from 'node:util';
-import { budgetOf } from '../../background/run-in-background.js';
-import { checkWhole } from '../../check-value.js';
-import { ConflictError, InvalidInputError } from '../../errors.js';
-import { checkEdits } from '../../keys/resolve-edits.js';
-import type { KeyEdit } from '../../keys/types.js';
-import { limits } from '../../limits.js';
-import { checkScope, checkText, documentId } from '../../names.js';
+import { skipUnreadable } from '../../plan/application-warnings.js';
+import { checkChanges, type DraftBuilder } from '../../plan/draft.js';
 import { type Plan, plan, readState } from '../../plan/plan.js';
+import { checkEdits } from '../../plan/resolve-edits.js';
+import type { SecretsContext } from '../../plan/secret-holders.js';
 import { failureInWords, fileOf } from '../../plan/supplies.js';
-import { checkRolloutSpec } from '../../rollout/spec.js';
+import { checkRolloutSpec } from '../../records/rollout-spec.js';
+import type { PublishOptions, ReleaseRequest } from '../../records/types.js';
+import { budgetOf } from '../../values/background/run-in-background.js';
+import { checkWhole } from '../../values/check-value.js';
+import { ConflictError, InvalidInputError } from '../../values/errors.js';
+import type { KeyEdit } from '../../values/keys/types.js';
+import { limits } from '../../values/limits.js';
+import { checkScope, checkText, documentId } from '../../values/names.js';
 import { checkRequest } from '../store-options.js';
 import type { Subscribers } from '../subscribers/subscribers.js';
-import type { PublishOptions, ReleaseRequest } from '../types.js';
-import { checkChanges, type DraftBuilder } from './draft.js';
 import type { Intent } from './publisher.js';
-import type { SecretsContext } from './secret-holders.js';
-import { skipUnreadable } from './application-warnings.js';
 
 /** What a request needs to read the state of its scope. */
 export interface StateSources extends Pick<SecretsContext, 'keys' | 'reader'> {

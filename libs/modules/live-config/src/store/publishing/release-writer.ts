@@ -1,37 +1,38 @@
 import { type Fence, MultiError, type MultiOperation, ops } from '@corral/client';
 import { ErrorCode, parentPath } from '@corral/model';
 import type { HostClock } from '@corral/timing';
-import { type ConfigClient, hasCode, isConnectionLost, unlessDenied, withSignal } from '../../ensemble/client-port.js';
-import { prepareContents } from '../../ensemble/content-writer.js';
-import { currentReleaseWrites } from '../../ensemble/current-release-recovery.js';
-import { ensureScope, ensureZnode } from '../../ensemble/ensure-znodes.js';
-import type { CurrentZnode, ScopeReader } from '../../ensemble/scope-reader.js';
-import { ConflictError, IntegrityError, InvalidInputError, RolloutActiveError, TooLargeError } from '../../errors.js';
-import type { EncodedContent } from '../../layout/content.js';
-import { type CurrentRelease, inlineContents } from '../../layout/current-release.js';
-import { releasePath, removedPath, rolloutsPath } from '../../layout/paths.js';
+import { changesBetween, type Draft, type DraftBuilder } from '../../plan/draft.js';
+import { operationOf, type Precondition, withinJointSize } from '../../plan/precondition.js';
+import { readSupplies, withSupply } from '../../plan/supplies.js';
+import type { EncodedContent } from '../../records/content.js';
+import { type CurrentRelease, inlineContents } from '../../records/current-release.js';
+import { releasePath, removedPath, rolloutsPath } from '../../records/paths.js';
 import {
   EMPTY_RECORD,
   encodeRecord,
   encodeRecordZnode,
   type ReleaseRecord,
   type ReleaseRef,
-} from '../../layout/record.js';
-import { lastReleaseIn } from '../../layout/release-counter.js';
-import { limits } from '../../limits.js';
-import { describeScope, documentId, type Scope } from '../../names.js';
-import { readSupplies, withSupply } from '../../plan/supplies.js';
-import { abortRollout, type RolloutState } from '../../rollout/state.js';
+} from '../../records/record.js';
+import { lastReleaseIn } from '../../records/release-counter.js';
+import { continueWatch, type JudgingOptions, type ReleaseWatch, startWatch } from '../../records/release-watch.js';
+import { abortRollout, type RolloutState } from '../../records/rollout-state.js';
+import type { ReleaseOrigin } from '../../records/types.js';
 import {
-  continueWatch,
-  type JudgingOptions,
-  type ReleaseWatch,
-  startWatch,
-} from '../../rollout/watch/release-watch.js';
+  ConflictError,
+  IntegrityError,
+  InvalidInputError,
+  RolloutActiveError,
+  TooLargeError,
+} from '../../values/errors.js';
+import { limits } from '../../values/limits.js';
+import { describeScope, documentId, type Scope } from '../../values/names.js';
+import { type ConfigClient, hasCode, isConnectionLost, unlessDenied, withSignal } from '../../znodes/client-port.js';
+import { prepareContents } from '../../znodes/content-writer.js';
+import { currentReleaseWrites } from '../../znodes/current-release-recovery.js';
+import { ensureScope, ensureZnode } from '../../znodes/ensure-znodes.js';
+import type { CurrentZnode, ScopeReader } from '../../znodes/scope-reader.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
-import type { ReleaseOrigin } from '../types.js';
-import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
-import { operationOf, type Precondition, withinJointSize } from './precondition.js';
 import { rememberSecrets } from './remember-secrets.js';
 
 /**

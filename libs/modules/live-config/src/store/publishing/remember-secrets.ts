@@ -1,12 +1,12 @@
-import { namedValuesInBackground } from '../../background/offload.js';
-import { hasEncryptedValues } from '../../encryption/encrypted-document.js';
-import { keyIdOf } from '../../encryption/encrypted-value.js';
-import { shapeOf } from '../../encryption/list-items.js';
-import { textCache } from '../../ensemble/content-cache.js';
-import type { ScopeReader } from '../../ensemble/scope-reader.js';
-import { decodeContent } from '../../layout/content.js';
-import { documentId, type Scope } from '../../names.js';
-import type { Draft } from './draft.js';
+import type { Draft } from '../../plan/draft.js';
+import { textCache } from '../../records/content-cache.js';
+import { decodeContent } from '../../records/content.js';
+import { namedValuesInBackground } from '../../records/offload.js';
+import { hasEncryptedValues } from '../../values/encryption/encrypted-document.js';
+import { keyIdOf } from '../../values/encryption/encrypted-value.js';
+import { shapeOf } from '../../values/encryption/list-items.js';
+import { documentId, type Scope } from '../../values/names.js';
+import type { ScopeReader } from '../../znodes/scope-reader.js';
 
 /** Adds the secrets in the new contents of a release to the record of its namespace. */
 export async function rememberSecrets(

@@ -2,8 +2,8 @@
 import { ConnectionLossError } from '@corral/client';
 import { intercept, SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { ConflictError, NotFoundError, RolloutActiveError } from '../../errors.js';
 import { client, stage, store } from '../../store-stage.fake.js';
+import { ConflictError, NotFoundError, RolloutActiveError } from '../../values/errors.js';
 import type { ConfigStore } from '../config-store.js';
 
 const DAY_MS = 86_400_000;

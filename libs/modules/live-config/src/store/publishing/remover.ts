@@ -1,16 +1,16 @@
 import type { MultiOperation } from '@corral/client';
 import type { HostClock } from '@corral/timing';
-import { type ConfigClient, isConnectionLost, withSignal } from '../../ensemble/client-port.js';
-import { currentReleaseWrites } from '../../ensemble/current-release-recovery.js';
-import { ensureScope } from '../../ensemble/ensure-znodes.js';
-import type { CurrentZnode, ScopeReader } from '../../ensemble/scope-reader.js';
-import { ConflictError, NotFoundError, RolloutActiveError } from '../../errors.js';
-import { type CurrentRelease, NEVER_RELEASED } from '../../layout/current-release.js';
-import { removedPath } from '../../layout/paths.js';
-import { describeScope, type Scope } from '../../names.js';
+import { type CurrentRelease, NEVER_RELEASED } from '../../records/current-release.js';
+import { removedPath } from '../../records/paths.js';
+import type { RemoveOptions } from '../../records/types.js';
+import { ConflictError, NotFoundError, RolloutActiveError } from '../../values/errors.js';
+import { describeScope, type Scope } from '../../values/names.js';
+import { type ConfigClient, isConnectionLost, withSignal } from '../../znodes/client-port.js';
+import { currentReleaseWrites } from '../../znodes/current-release-recovery.js';
+import { ensureScope } from '../../znodes/ensure-znodes.js';
+import type { CurrentZnode, ScopeReader } from '../../znodes/scope-reader.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
 import type { Subscribers } from '../subscribers/subscribers.js';
-import type { RemoveOptions } from '../types.js';
 import { isRace } from './release-writer.js';
 
 /** How often a removal is retried after a concurrent change of the current release. */

@@ -1,10 +1,10 @@
 /** Going back to an old release: documents go back, the rules that an administrator set stay. */
 import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { KeyRing } from '../../encryption/key-ring.js';
-import { type ApprovalRequiredError, KeyMissingError, ValidationError } from '../../errors.js';
-import { CALLER } from '../../policy/identity.js';
 import { client, stage, store } from '../../store-stage.fake.js';
+import { KeyRing } from '../../values/encryption/key-ring.js';
+import { type ApprovalRequiredError, KeyMissingError, ValidationError } from '../../values/errors.js';
+import { CALLER } from '../policy/identity.js';
 
 const POSITIVE = { properties: { a: { type: 'integer', minimum: 1 } } };
 

@@ -1,20 +1,20 @@
 import { isDeepStrictEqual } from 'node:util';
-import { ForbiddenError, InvalidInputError, NotFoundError, ValidationError } from '../../errors.js';
-import type { ReleaseRecord } from '../../layout/record.js';
-import { checkText, describeScope, documentId, type Scope } from '../../names.js';
+import { warnOfOtherHalves } from '../../plan/application-warnings.js';
+import type { Draft, DraftBuilder } from '../../plan/draft.js';
+import { checkRestoredKeys, keepRestoredSecrets } from '../../plan/keep-secrets.js';
 import { KeyReader } from '../../plan/key-reader.js';
 import { undoneEmergencies } from '../../plan/overwritten.js';
-import { checkRelease } from '../reading/release-history.js';
-import { previousRelease, withdrawalsSince } from '../reading/withdrawals.js';
-import { checkRollbackOptions } from '../store-options.js';
-import type { OutsideEdit, RollbackOptions } from '../types.js';
-import { warnOfOtherHalves } from './application-warnings.js';
-import type { Draft, DraftBuilder } from './draft.js';
-import { checkRestoredKeys, keepRestoredSecrets } from './keep-secrets.js';
-import type { Intent } from './publisher.js';
-import { repeatRelease } from './release-builders.js';
-import type { StateSources } from './release-changes.js';
+import { repeatRelease } from '../../plan/release-builders.js';
 import { CONTROLLER } from '../../plan/supplies.js';
+import type { ReleaseRecord } from '../../records/record.js';
+import type { OutsideEdit, RollbackOptions } from '../../records/types.js';
+import { ForbiddenError, InvalidInputError, NotFoundError, ValidationError } from '../../values/errors.js';
+import { checkText, describeScope, documentId, type Scope } from '../../values/names.js';
+import { previousRelease, withdrawalsSince } from '../../znodes/withdrawals.js';
+import { checkRelease } from '../reading/release-history.js';
+import { checkRollbackOptions } from '../store-options.js';
+import type { Intent } from './publisher.js';
+import type { StateSources } from './release-changes.js';
 
 /** `run` commits a release, or only plans it. */
 export interface RollbackMaker<Result> extends StateSources {

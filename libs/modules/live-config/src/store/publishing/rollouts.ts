@@ -1,19 +1,19 @@
 import { type Fence, ops } from '@corral/client';
 import type { HostClock } from '@corral/timing';
-import { type ConfigClient, withSignal } from '../../ensemble/client-port.js';
-import { currentReleaseWrites } from '../../ensemble/current-release-recovery.js';
-import { ensureScope } from '../../ensemble/ensure-znodes.js';
-import type { CurrentZnode, ScopeReader } from '../../ensemble/scope-reader.js';
-import { ConflictError, ForbiddenError, NotFoundError } from '../../errors.js';
-import type { CurrentRelease } from '../../layout/current-release.js';
-import { rolloutsPath } from '../../layout/paths.js';
-import { describeScope, type Scope } from '../../names.js';
+import type { CurrentRelease } from '../../records/current-release.js';
+import { rolloutsPath } from '../../records/paths.js';
+import { type ReleaseWatch, startWatch } from '../../records/release-watch.js';
+import { abortRollout, promoteRollout, type RolloutState, type RolloutStep } from '../../records/rollout-state.js';
+import type { PromoteOptions } from '../../records/types.js';
 import type { Group } from '../../rollout/groups.js';
 import { beginStage } from '../../rollout/seats.js';
-import { abortRollout, promoteRollout, type RolloutState, type RolloutStep } from '../../rollout/state.js';
-import { type ReleaseWatch, startWatch } from '../../rollout/watch/release-watch.js';
+import { ConflictError, ForbiddenError, NotFoundError } from '../../values/errors.js';
+import { describeScope, type Scope } from '../../values/names.js';
+import { type ConfigClient, withSignal } from '../../znodes/client-port.js';
+import { currentReleaseWrites } from '../../znodes/current-release-recovery.js';
+import { ensureScope } from '../../znodes/ensure-znodes.js';
+import type { CurrentZnode, ScopeReader } from '../../znodes/scope-reader.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
-import type { PromoteOptions } from '../types.js';
 import { isRace, unlessRace } from './release-writer.js';
 
 /** How often a step is decided again after a concurrent change of the current release. */

@@ -1,12 +1,12 @@
 import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
-import type { DocumentChange, DocumentWrite, SourceFormat } from '../../documents.js';
-import { KeyRing } from '../../encryption/key-ring.js';
-import { SecretRecords } from '../../ensemble/secret-records.js';
-import type { Scope } from '../../names.js';
 import { client, stage, store } from '../../store-stage.fake.js';
+import type { DocumentChange, DocumentWrite, SourceFormat } from '../../values/documents.js';
+import { KeyRing } from '../../values/encryption/key-ring.js';
 import { valueAt } from '../../values/look-up.js';
+import type { Scope } from '../../values/names.js';
+import { SecretRecords } from '../../znodes/secret-records.js';
 import type { ConfigStore } from '../config-store.js';
 
 const keys = new KeyRing([{ id: 'k', key: randomBytes(32) }]);

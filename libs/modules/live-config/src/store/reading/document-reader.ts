@@ -1,17 +1,17 @@
 import type { CallOptions } from '@corral/client';
-import { rewriteSecrets } from '../../background/offload.js';
-import type { EffectiveConfig, StoredDocument } from '../../documents.js';
-import { mergeLevels } from '../../effective.js';
-import type { KeyRing } from '../../encryption/key-ring.js';
-import type { ScopeReader } from '../../ensemble/scope-reader.js';
-import { NotFoundError } from '../../errors.js';
-import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
-import { describeRecord, type ReleaseRecord } from '../../layout/record.js';
-import { describeScope, type DocumentKey, documentId, type ProfiledScope, type Scope } from '../../names.js';
-import type { InstanceIdentity } from '../../rollout/spec.js';
-import { asStored, clearLevels, levelsOf, readDocuments, storedDocument } from './levels.js';
+import { type CurrentRelease, releaseFor } from '../../records/current-release.js';
+import { rewriteSecrets } from '../../records/offload.js';
+import { describeRecord, type ReleaseRecord } from '../../records/record.js';
+import type { InstanceIdentity } from '../../records/rollout-spec.js';
+import type { DocumentInfo } from '../../records/types.js';
+import type { EffectiveConfig, StoredDocument } from '../../values/documents.js';
+import { mergeLevels } from '../../values/effective.js';
+import type { KeyRing } from '../../values/encryption/key-ring.js';
+import { NotFoundError } from '../../values/errors.js';
+import { describeScope, documentId, type DocumentKey, type ProfiledScope, type Scope } from '../../values/names.js';
+import { asStored, clearLevels, levelsOf, readDocuments, storedDocument } from '../../znodes/levels.js';
+import type { ScopeReader } from '../../znodes/scope-reader.js';
 import { checkRelease } from './release-history.js';
-import type { DocumentInfo } from '../types.js';
 
 /** Which release is read: the current one by default. */
 export interface ReadOptions extends Pick<CallOptions, 'signal'> {

@@ -1,13 +1,13 @@
 import type { CallOptions } from '@corral/client';
-import { diffInBackground } from '../../background/offload.js';
-import { checkWhole } from '../../check-value.js';
-import type { ReleaseDiff } from '../../diff/documents.js';
-import type { ScopeReader } from '../../ensemble/scope-reader.js';
-import { describeRecord } from '../../layout/record.js';
-import type { Scope } from '../../names.js';
-import { readDocuments } from './levels.js';
-import type { ReleaseInfo } from '../types.js';
-import { withdrawalsOf } from './withdrawals.js';
+import { diffInBackground } from '../../records/offload.js';
+import { describeRecord } from '../../records/record.js';
+import type { ReleaseInfo } from '../../records/types.js';
+import { checkWhole } from '../../values/check-value.js';
+import type { ReleaseDiff } from '../../values/diff/documents.js';
+import type { Scope } from '../../values/names.js';
+import { readDocuments } from '../../znodes/levels.js';
+import type { ScopeReader } from '../../znodes/scope-reader.js';
+import { withdrawalsOf } from '../../znodes/withdrawals.js';
 
 const LIMIT_DEFAULT = 50;
 const LIMIT_MAX = 1000;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { decodeAck, encodeAck } from '../../layout/ack.js';
-import { ackName } from '../../layout/paths.js';
+import { decodeAck, encodeAck } from '../../records/ack.js';
+import { ackName } from '../../records/paths.js';
+import type { SubscriberInfo } from '../../records/types.js';
 import { answerOf, reportOf } from './acknowledgement.js';
-import type { SubscriberInfo } from '../types.js';
 
 const scope = { namespace: 'shop', application: 'cart' };
 const subscriber = (instanceId: string, release: number, failed?: number): SubscriberInfo => ({

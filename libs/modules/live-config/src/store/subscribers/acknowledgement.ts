@@ -1,11 +1,11 @@
-import { unreadInWords } from '../../declarations/describe.js';
-import { isKeyMissingText } from '../../encryption/key-missing.js';
-import type { Ack } from '../../layout/ack.js';
-import { describeScope, type Scope } from '../../names.js';
-import { needsRestart } from '../../subscription/applying/needs-restart.js';
-import type { Withdrawals } from '../reading/withdrawals.js';
-import type { AcknowledgementReport, SubscriberInfo } from '../types.js';
-import { deliveredInWords, listed } from './rollout-evidence.js';
+import type { Ack } from '../../records/ack.js';
+import { needsRestart } from '../../records/needs-restart.js';
+import type { AcknowledgementReport, SubscriberInfo } from '../../records/types.js';
+import { deliveredInWords, listed } from '../../rollout/rollout-evidence.js';
+import { isKeyMissingText } from '../../values/encryption/key-missing.js';
+import { unreadInWords } from '../../values/keys/describe.js';
+import { describeScope, type Scope } from '../../values/names.js';
+import type { Withdrawals } from '../../znodes/withdrawals.js';
 
 /** A report lists at most this many names. Its counts include all subscribers. */
 export const NAMES_MAX = 100;

@@ -2,11 +2,11 @@
  * The rules by which every wait judges a release. Lost subscribers count too, because the survivors alone would make a release look best
  * when it has killed the rest.
  */
-import { isAbrupt } from '../../layout/ending.js';
-import type { Scope } from '../../names.js';
-import type { AcknowledgementReport, EndedSubscriber, PublishWait } from '../types.js';
+import { isAbrupt } from '../../records/ending.js';
+import type { AcknowledgementReport, EndedSubscriber, PublishWait } from '../../records/types.js';
+import { listed } from '../../rollout/rollout-evidence.js';
+import type { Scope } from '../../values/names.js';
 import { NAMES_MAX, releaseOf } from './acknowledgement.js';
-import { listed } from './rollout-evidence.js';
 
 export const WAIT_SHARE = 0.95;
 

@@ -2,10 +2,10 @@ import { SCOPE } from '@corral/live-config/testing';
 import { testHost } from '@corral/serving/testing';
 import { beforeEach, expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
-import { KeyRing } from '../../encryption/key-ring.js';
-import type { Scope } from '../../names.js';
 import { client, stage, store } from '../../store-stage.fake.js';
 import type { SnapshotValidator } from '../../subscription/types.js';
+import { KeyRing } from '../../values/encryption/key-ring.js';
+import type { Scope } from '../../values/names.js';
 
 const atMost = (max: number): SnapshotValidator[] => [
   ({ get }) => (Number(get('percent')) > max ? [{ path: 'percent', message: `must be at most ${max}` }] : []),

@@ -1,15 +1,15 @@
-import { hasEncryptedValues } from '../../encryption/encrypted-document.js';
-import type { KeyRing } from '../../encryption/key-ring.js';
-import { hiddenTexts, maskSecrets } from '../../encryption/mask-secrets.js';
-import { BoundedCache } from '../../ensemble/bounded-cache.js';
-import type { ScopeReader } from '../../ensemble/scope-reader.js';
-import { IntegrityError, KeyMissingError } from '../../errors.js';
-import type { Ack } from '../../layout/ack.js';
-import type { ReleaseNumbers } from '../../layout/acknowledgement.js';
-import type { DocumentEntry } from '../../layout/record.js';
-import { describeScope, type Scope } from '../../names.js';
-import { clearDocument, decryptAhead, levelDocument, storedDocument } from '../reading/levels.js';
-import { maskedLevel } from '../reading/masked-level.js';
+import type { Ack } from '../../records/ack.js';
+import type { ReleaseNumbers } from '../../records/acknowledgement.js';
+import type { DocumentEntry } from '../../records/record.js';
+import { BoundedCache } from '../../values/background/bounded-cache.js';
+import { hasEncryptedValues } from '../../values/encryption/encrypted-document.js';
+import type { KeyRing } from '../../values/encryption/key-ring.js';
+import { hiddenTexts, maskSecrets } from '../../values/encryption/mask-secrets.js';
+import { IntegrityError, KeyMissingError } from '../../values/errors.js';
+import { describeScope, type Scope } from '../../values/names.js';
+import { clearDocument, decryptAhead, levelDocument, storedDocument } from '../../znodes/levels.js';
+import { maskedLevel } from '../../znodes/masked-level.js';
+import type { ScopeReader } from '../../znodes/scope-reader.js';
 
 const CACHE_BYTES_MAX = 4 * 1024 * 1024;
 

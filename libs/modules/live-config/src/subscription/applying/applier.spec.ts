@@ -1,7 +1,7 @@
 import { MemoryCopy, SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
+import type { ReleaseRequest } from '../../records/types.js';
 import { stage, store } from '../../store-stage.fake.js';
-import type { ReleaseRequest } from '../../store/types.js';
 import type { SubscriptionOptions } from '../types.js';
 
 const STAGED = { rollout: { stages: [{ select: { percent: 100 }, soakMs: 600_000 }] } };

@@ -1,5 +1,5 @@
 import { messageOf } from '@corral/primitives';
-import type { ReleaseNumbers } from '../../layout/acknowledgement.js';
+import type { ReleaseNumbers } from '../../records/acknowledgement.js';
 import type { ConfigSnapshot, SubscriptionOptions } from '../types.js';
 
 export type Application =

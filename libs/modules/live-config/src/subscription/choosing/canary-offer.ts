@@ -1,6 +1,6 @@
 import type { HostClock } from '@corral/timing';
-import { seesCandidate } from '../../rollout/select.js';
-import type { InstanceIdentity } from '../../rollout/spec.js';
+import type { InstanceIdentity } from '../../records/rollout-spec.js';
+import { seesCandidate } from '../../records/select.js';
 import type { CurrentReleases } from './candidates.js';
 
 /** A start waits this long to be chosen. The controller decides once a second, and by default a local copy is used after three seconds. */

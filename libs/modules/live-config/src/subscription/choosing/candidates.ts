@@ -1,7 +1,7 @@
 /** Lets a platform choose each subscriber's releases in memory, and load them once for all who get the same. */
-import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
-import type { ReleaseRef } from '../../layout/record.js';
-import type { InstanceIdentity } from '../../rollout/spec.js';
+import { type CurrentRelease, releaseFor } from '../../records/current-release.js';
+import type { ReleaseRef } from '../../records/record.js';
+import type { InstanceIdentity } from '../../records/rollout-spec.js';
 
 /** The current release of an application and that of its namespace's defaults, both as last seen. */
 export interface CurrentReleases {

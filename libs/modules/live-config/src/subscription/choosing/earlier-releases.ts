@@ -1,7 +1,7 @@
-import type { ScopeReader } from '../../ensemble/scope-reader.js';
-import { limits } from '../../limits.js';
-import type { ProfiledScope } from '../../names.js';
 import type { Level } from '../../rollout/trials.js';
+import { limits } from '../../values/limits.js';
+import type { ProfiledScope } from '../../values/names.js';
+import type { ScopeReader } from '../../znodes/scope-reader.js';
 import type { CurrentReleases, Releases } from './release-loader.js';
 
 /**

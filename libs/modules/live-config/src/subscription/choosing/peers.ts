@@ -1,11 +1,11 @@
 import { ErrorCode } from '@corral/model';
-import { type ConfigClient, hasCode, withSignal } from '../../ensemble/client-port.js';
-import { childrenOf } from '../../ensemble/ensure-znodes.js';
-import { readAcks } from '../../ensemble/read-acks.js';
-import type { Ack } from '../../layout/ack.js';
-import { isSame, type ReleaseNumbers } from '../../layout/acknowledgement.js';
-import { ackName, partsOfAckName } from '../../layout/paths.js';
-import { needsRestart } from '../applying/needs-restart.js';
+import type { Ack } from '../../records/ack.js';
+import { isSame, type ReleaseNumbers } from '../../records/acknowledgement.js';
+import { needsRestart } from '../../records/needs-restart.js';
+import { ackName, partsOfAckName } from '../../records/paths.js';
+import { type ConfigClient, hasCode, withSignal } from '../../znodes/client-port.js';
+import { childrenOf } from '../../znodes/ensure-znodes.js';
+import { readAcks } from '../../znodes/read-acks.js';
 
 /**
  * Peers are read in batches of this size. Usually the first batch has one that runs the release, so a start costs one small read however

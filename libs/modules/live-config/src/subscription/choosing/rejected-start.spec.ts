@@ -2,8 +2,8 @@ import type { Client } from '@corral/client';
 import { ConfigStage, intercept, MemoryCopy, SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
-import { KeyRing } from '../../encryption/key-ring.js';
 import type { ConfigStore } from '../../store/config-store.js';
+import { KeyRing } from '../../values/encryption/key-ring.js';
 import type { SnapshotValidator } from '../types.js';
 
 let stage: ConfigStage;

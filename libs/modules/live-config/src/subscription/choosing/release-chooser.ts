@@ -1,11 +1,11 @@
 import { messageOf } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
-import type { KeyRing } from '../../encryption/key-ring.js';
-import { isConnectionLost } from '../../ensemble/client-port.js';
-import type { ScopeReader } from '../../ensemble/scope-reader.js';
-import type { ReleaseNumbers } from '../../layout/acknowledgement.js';
-import type { ProfiledScope } from '../../names.js';
-import { type Withdrawal, withdrawalsSince } from '../../store/reading/withdrawals.js';
+import type { ReleaseNumbers } from '../../records/acknowledgement.js';
+import type { KeyRing } from '../../values/encryption/key-ring.js';
+import type { ProfiledScope } from '../../values/names.js';
+import { isConnectionLost } from '../../znodes/client-port.js';
+import type { ScopeReader } from '../../znodes/scope-reader.js';
+import { type Withdrawal, withdrawalsSince } from '../../znodes/withdrawals.js';
 import type { Choice as SourceChoice, Subscriber } from '../release-source.js';
 import {
   maskedSnapshotOf,

@@ -1,13 +1,13 @@
-import { BoundedCache } from '../../ensemble/bounded-cache.js';
-import type { ScopeReader } from '../../ensemble/scope-reader.js';
-import { type CurrentRelease, releaseFor } from '../../layout/current-release.js';
-import type { ReleaseRef } from '../../layout/record.js';
-import { limits } from '../../limits.js';
-import type { ProfiledScope, Scope } from '../../names.js';
-import type { InstanceIdentity } from '../../rollout/spec.js';
-import { readDocuments } from '../../store/reading/levels.js';
-import type { CurrentReleases } from './candidates.js';
+import { type CurrentRelease, releaseFor } from '../../records/current-release.js';
+import type { ReleaseRef } from '../../records/record.js';
+import type { InstanceIdentity } from '../../records/rollout-spec.js';
+import { BoundedCache } from '../../values/background/bounded-cache.js';
+import { limits } from '../../values/limits.js';
+import type { ProfiledScope, Scope } from '../../values/names.js';
+import { readDocuments } from '../../znodes/levels.js';
+import type { ScopeReader } from '../../znodes/scope-reader.js';
 import type { ScopeState, SubscriberState } from '../snapshots/snapshot.js';
+import type { CurrentReleases } from './candidates.js';
 
 export type { CurrentReleases };
 

@@ -1,10 +1,10 @@
-import type { ConfigClient } from '../../ensemble/client-port.js';
-import { ScopeReader } from '../../ensemble/scope-reader.js';
-import type { InstanceIdentity } from '../../rollout/spec.js';
+import type { InstanceIdentity } from '../../records/rollout-spec.js';
+import type { ConfigClient } from '../../znodes/client-port.js';
+import { ScopeReader } from '../../znodes/scope-reader.js';
+import type { ConfigSnapshot } from '../types.js';
 import { Peers } from './peers.js';
 import { ReleaseChooser, type ReleaseChooserInputs } from './release-chooser.js';
 import { releasesFor } from './release-loader.js';
-import type { ConfigSnapshot } from '../types.js';
 
 /** Who starts. Without an identity it takes the stable release. */
 export interface StaleStart extends Omit<ReleaseChooserInputs, 'reader' | 'peers' | 'source'> {

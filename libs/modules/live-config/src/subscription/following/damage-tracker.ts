@@ -1,7 +1,7 @@
 import type { Logger } from '@corral/primitives';
-import type { CurrentZnode } from '../../ensemble/scope-reader.js';
-import { IntegrityError } from '../../errors.js';
-import type { CurrentRelease } from '../../layout/current-release.js';
+import type { CurrentRelease } from '../../records/current-release.js';
+import { IntegrityError } from '../../values/errors.js';
+import type { CurrentZnode } from '../../znodes/scope-reader.js';
 import type { CurrentReleases } from '../choosing/release-loader.js';
 
 interface Damage {

@@ -3,7 +3,7 @@ import type { Client } from '@corral/client';
 import { ConfigStage, SCOPE } from '@corral/live-config/testing';
 import { Perms } from '@corral/model';
 import { beforeEach, expect, it } from '@jest/globals';
-import { ScopeReader } from '../../ensemble/scope-reader.js';
+import { ScopeReader } from '../../znodes/scope-reader.js';
 
 let stage: ConfigStage;
 let writer: Client;

@@ -1,6 +1,6 @@
 import type { Znode } from '@corral/client';
 import { type HostClock, onAbort } from '@corral/timing';
-import type { ConfigClient } from '../../ensemble/client-port.js';
+import type { ConfigClient } from '../../znodes/client-port.js';
 
 const RENEW_MS = 60_000;
 

@@ -2,10 +2,10 @@ import { ops, type Znode } from '@corral/client';
 import { ErrorCode } from '@corral/model';
 import { Backoff, jitteredMs, type Logger } from '@corral/primitives';
 import type { HostClock } from '@corral/timing';
-import { type ConfigClient, hasCode, withSignal } from '../../ensemble/client-port.js';
-import { ensureZnode } from '../../ensemble/ensure-znodes.js';
-import { type AckData, decodeAck, encodeAck } from '../../layout/ack.js';
-import { namesakeRecord } from '../../layout/paths.js';
+import { type AckData, decodeAck, encodeAck } from '../../records/ack.js';
+import { namesakeRecord } from '../../records/paths.js';
+import { type ConfigClient, hasCode, withSignal } from '../../znodes/client-port.js';
+import { ensureZnode } from '../../znodes/ensure-znodes.js';
 import type { OwnEnding } from './own-ending.js';
 
 const RETRY_LIMITS = { minMs: 500, maxMs: 30_000 };

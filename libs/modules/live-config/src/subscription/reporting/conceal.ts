@@ -1,5 +1,5 @@
-import type { EffectiveConfig } from '../../documents.js';
-import { hiddenTexts, maskSecrets } from '../../encryption/mask-secrets.js';
+import type { EffectiveConfig } from '../../values/documents.js';
+import { hiddenTexts, maskSecrets } from '../../values/encryption/mask-secrets.js';
 import type { ConfigValue } from '../../values/tree.js';
 import type { ConfigSnapshot } from '../types.js';
 

@@ -1,11 +1,11 @@
 import { ErrorCode } from '@corral/model';
 import type { HostClock } from '@corral/timing';
-import { type ConfigClient, hasCode } from '../../ensemble/client-port.js';
-import { pruneEndings, writeEnding } from '../../ensemble/endings.js';
-import type { Ack } from '../../layout/ack.js';
-import type { ReleaseNumbers } from '../../layout/acknowledgement.js';
-import { decodeEnding, encodeEnding, type EndingData, endingName } from '../../layout/ending.js';
-import type { ScopePaths } from '../../layout/paths.js';
+import type { Ack } from '../../records/ack.js';
+import type { ReleaseNumbers } from '../../records/acknowledgement.js';
+import { decodeEnding, encodeEnding, type EndingData, endingName } from '../../records/ending.js';
+import type { ScopePaths } from '../../records/paths.js';
+import { type ConfigClient, hasCode } from '../../znodes/client-port.js';
+import { pruneEndings, writeEnding } from '../../znodes/endings.js';
 
 /** About one start in this many prunes old endings, because without a platform nothing else does. */
 const PRUNE_EVERY = 32;

@@ -1,13 +1,13 @@
 import { type Logger, messageOf } from '@corral/primitives';
 import { type HostClock, keepTrying, type RetryPolicy } from '@corral/timing';
-import type { ConfigClient } from '../../ensemble/client-port.js';
-import type { ScopeReader } from '../../ensemble/scope-reader.js';
-import { releaseFor } from '../../layout/current-release.js';
-import { decodePreflightRequest, type PreflightRequest } from '../../layout/preflight-request.js';
-import { EMPTY_RECORD } from '../../layout/record.js';
-import type { ProfiledScope, Scope } from '../../names.js';
-import type { InstanceIdentity } from '../../rollout/spec.js';
-import { readDocuments } from '../../store/reading/levels.js';
+import { releaseFor } from '../../records/current-release.js';
+import { decodePreflightRequest, type PreflightRequest } from '../../records/preflight-request.js';
+import { EMPTY_RECORD } from '../../records/record.js';
+import type { InstanceIdentity } from '../../records/rollout-spec.js';
+import type { ProfiledScope, Scope } from '../../values/names.js';
+import type { ConfigClient } from '../../znodes/client-port.js';
+import { readDocuments } from '../../znodes/levels.js';
+import type { ScopeReader } from '../../znodes/scope-reader.js';
 import type { ScopeState, SubscriberState } from '../snapshots/snapshot.js';
 
 const RETRY_MS = 5000;

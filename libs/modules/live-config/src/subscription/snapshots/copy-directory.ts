@@ -1,8 +1,8 @@
 import { FileCopy } from '@corral/recipes/internal';
 import { join } from 'node:path';
-import { withJsonCopy } from './json-copy.js';
-import type { ProfiledScope } from '../../names.js';
+import type { ProfiledScope } from '../../values/names.js';
 import type { LocalCopyStore } from '../types.js';
+import { withJsonCopy } from './json-copy.js';
 
 /** The file of a scope in a directory of local copies. */
 export function copyIn(directory: string, scope: ProfiledScope): LocalCopyStore {

@@ -1,5 +1,5 @@
 import { LocalCopy } from '@corral/recipes/internal';
-import { isSame, type ReleaseNumbers } from '../../layout/acknowledgement.js';
+import { isSame, type ReleaseNumbers } from '../../records/acknowledgement.js';
 import type { SubscriptionSettings } from '../subscription-settings.js';
 import type { LocalCopyOptions } from '../types.js';
 import { decodeCopy, encodeCopy, type LocalCopy as SavedCopy, type SavedState } from './local-copy.js';

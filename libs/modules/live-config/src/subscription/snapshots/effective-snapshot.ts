@@ -1,8 +1,8 @@
-import type { ConfigDocument, EffectiveConfig } from '../../documents.js';
+import type { ConfigDocument, EffectiveConfig } from '../../values/documents.js';
 import { valueAt } from '../../values/look-up.js';
 import type { ConfigValue } from '../../values/tree.js';
-import type { Origin } from './snapshot.js';
 import type { ConfigSnapshot } from '../types.js';
+import type { Origin } from './snapshot.js';
 
 /** A configuration as a platform sends it: merged, with its secrets decrypted. */
 export interface EffectiveState extends Omit<EffectiveConfig, 'documents'> {

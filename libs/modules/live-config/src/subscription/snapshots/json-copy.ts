@@ -1,12 +1,12 @@
 import { offLoop } from '@corral/client/internal';
 import { decodeRecord } from '@corral/primitives';
 import { readFile, rm, stat } from 'node:fs/promises';
-import { IntegrityError } from '../../errors.js';
-import type { ProfiledScope } from '../../names.js';
+import { IntegrityError } from '../../values/errors.js';
+import type { ProfiledScope } from '../../values/names.js';
+import type { ConfigTree } from '../../values/tree.js';
+import type { LocalCopyStore } from '../types.js';
 import type { EffectiveState } from './effective-snapshot.js';
 import { encodeCopy } from './local-copy.js';
-import type { LocalCopyStore } from '../types.js';
-import type { ConfigTree } from '../../values/tree.js';
 
 /** Release 0.1.0 saved what came from a platform in a JSON file. The returned store reads that file while it is newer than `file`. */
 export function withJsonCopy(file: LocalCopyStore, jsonPath: string, scope: ProfiledScope): LocalCopyStore {

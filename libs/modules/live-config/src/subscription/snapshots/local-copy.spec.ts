@@ -1,11 +1,11 @@
+import { FileCopy } from '@corral/recipes/internal';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { KeyRing } from '../../encryption/key-ring.js';
-import { IntegrityError, KeyMissingError } from '../../errors.js';
-import { FileCopy } from '@corral/recipes/internal';
+import { KeyRing } from '../../values/encryption/key-ring.js';
+import { IntegrityError, KeyMissingError } from '../../values/errors.js';
 import { decodeCopy, encodeCopy, type LocalCopy } from './local-copy.js';
 
 const scope = { namespace: 'shop', application: 'cart', profiles: ['dev'] };

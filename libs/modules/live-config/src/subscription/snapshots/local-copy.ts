@@ -1,8 +1,8 @@
-import type { KeyRing } from '../../encryption/key-ring.js';
-import { encryptBytes, decryptBytes } from '../../encryption/encrypted-value.js';
-import { IntegrityError, KeyMissingError } from '../../errors.js';
-import { sha256 } from '../../layout/content.js';
-import type { ProfiledScope } from '../../names.js';
+import { sha256 } from '../../records/content.js';
+import { decryptBytes, encryptBytes } from '../../values/encryption/encrypted-value.js';
+import type { KeyRing } from '../../values/encryption/key-ring.js';
+import { IntegrityError, KeyMissingError } from '../../values/errors.js';
+import type { ProfiledScope } from '../../values/names.js';
 import type { EffectiveState } from './effective-snapshot.js';
 import type { SubscriberState } from './snapshot.js';
 

@@ -1,12 +1,12 @@
-import type { StoredDocument } from '../../documents.js';
-import { type LevelDocument, type MergedConfig, mergeLevels } from '../../effective.js';
-import { keyIdOf } from '../../encryption/encrypted-value.js';
-import type { KeyRing } from '../../encryption/key-ring.js';
-import type { ProfiledScope, Scope } from '../../names.js';
-import { clearDocument, decryptAhead, levelsOf } from '../../store/reading/levels.js';
-import { maskedLevel } from '../../store/reading/masked-level.js';
+import type { StoredDocument } from '../../values/documents.js';
+import { type LevelDocument, type MergedConfig, mergeLevels } from '../../values/effective.js';
+import { keyIdOf } from '../../values/encryption/encrypted-value.js';
+import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { valueAt } from '../../values/look-up.js';
+import type { ProfiledScope, Scope } from '../../values/names.js';
 import type { ConfigValue } from '../../values/tree.js';
+import { clearDocument, decryptAhead, levelsOf } from '../../znodes/levels.js';
+import { maskedLevel } from '../../znodes/masked-level.js';
 import type { ConfigSnapshot, SnapshotSource } from '../types.js';
 
 /** What of one scope a subscriber holds: a release's number and its documents, as they are stored. */

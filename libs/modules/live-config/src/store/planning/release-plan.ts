@@ -1,0 +1,69 @@
+import type { Draft } from '../../plan/draft.js';
+import { inlineOf } from '../../plan/release-check.js';
+import { readIntact, type SecretsContext } from '../../plan/secret-holders.js';
+import type { PlanOptions, ReleasePlan, ReleasePlanRequest } from '../../plan/types.js';
+import { maskedDiffs } from '../../records/offload.js';
+import type { DocumentDiff } from '../../values/diff/documents.js';
+import type { EncryptableDocument } from '../../values/encryption/encrypted-document.js';
+import { InvalidInputError } from '../../values/errors.js';
+import { checkScope, documentId } from '../../values/names.js';
+import type { PlannedRelease } from '../publishing/publisher.js';
+import { intentOf } from '../publishing/release-changes.js';
+import { type RollbackMaker, rollBackTo } from '../publishing/rollbacks.js';
+
+/** Describes what publishing a change would commit. @throws as `ConfigStore.publish` */
+export async function planRelease(
+  { changes, rollback, ...request }: ReleasePlanRequest,
+  { signal }: PlanOptions,
+  maker: RollbackMaker<PlannedRelease>,
+): Promise<ReleasePlan> {
+  const { emergency, rollout, schemas = {}, strategy } = request;
+  const scope = checkScope(request.scope);
+  if (rollback !== undefined && ((changes ?? request.edits) !== undefined || Object.keys(schemas).length > 0))
+    throw new InvalidInputError('rollback', 'cannot be combined with changes, edits or schemas');
+  if (
+    rollback !== undefined &&
+    emergency !== undefined &&
+    (rollback.withSchemas === true || (rollout ?? strategy) !== undefined)
+  )
+    throw new InvalidInputError('emergency', 'cannot be combined with withSchemas, a rollout or a strategy');
+  // The plan of a rollback is how a person learns which emergencies it undoes, so those do not refuse it.
+  const how = { force: true, rollout, signal, strategy, withSchemas: rollback?.withSchemas };
+  const planned = await (rollback === undefined
+    ? maker.run(intentOf({ ...request, changes: changes ?? [] }, { signal }, maker))
+    : rollBackTo(scope, rollback.release, how, maker, emergency === undefined ? undefined : { reason: emergency }));
+  const { record: release, warnings } = planned;
+  const { kept = [], undone = [] } = planned.draft.findings ?? {};
+  const { state: _state, ...staging } = planned.staging;
+  const { current } = await maker.reader.current(scope, signal);
+  const context = { ...maker, scope, signal };
+  const isAffected = (profiles: readonly string[]): boolean =>
+    release.changes.some(({ profile }) => profile === undefined || profiles.includes(profile));
+  return {
+    base: release.parent,
+    rollbackOf: release.rollbackOf,
+    ...(undone.length > 0 && { undoneEmergencies: undone }),
+    ...(kept.length > 0 && { kept }),
+    documents: await diffOf(planned, context),
+    instances: (await maker.subscribers.list(scope, signal)).flatMap((one) =>
+      isAffected(one.profiles) ? one.instanceId : [],
+    ),
+    ...staging,
+    requiresApproval: planned.policy.requireApproval,
+    rollingOut: current.rollout?.state.release,
+    warnings,
+  };
+}
+
+async function diffOf(
+  { base, draft, record: { changes } }: PlannedRelease,
+  context: SecretsContext,
+): Promise<DocumentDiff[]> {
+  const changed = new Set(changes.map(documentId));
+  const read = ({ documents }: Pick<Draft, 'documents'>): Promise<EncryptableDocument[]> =>
+    readIntact(
+      documents.filter((each) => changed.has(documentId(each))),
+      { ...context, inline: inlineOf(draft) },
+    );
+  return maskedDiffs(await read(base), await read(draft), context);
+}

@@ -1,0 +1,60 @@
+import type { ConfigDocument, DocumentFormat } from './documents.js';
+import { documentId, type DocumentKey } from './names.js';
+import { mergeLayers } from './removals.js';
+import { type ConfigTree, type ConfigValue, isTree } from './tree.js';
+
+/** A document of one level, in the clear. */
+export interface LevelDocument extends DocumentKey {
+  readonly format: DocumentFormat;
+  readonly content: string;
+  /** The content read; parsed once, however many combinations of profiles use it. */
+  readonly value: ConfigValue;
+}
+
+/** Documents and their tree, all levels laid over each other. */
+export interface MergedConfig {
+  readonly documents: ReadonlyMap<string, ConfigDocument>;
+  readonly values: ConfigTree;
+}
+
+/**
+ * What a combination of profiles sees. The scopes come from the weakest to the strongest: the namespace's documents, the application's.
+ * Within a scope, documents without a profile come first, then those of each profile in the order given: the last profile wins. Within
+ * a profile, documents are merged in the order of their names.
+ */
+export function mergeLevels(scopes: readonly (readonly LevelDocument[])[], profiles: readonly string[]): MergedConfig {
+  const documents = new Map<string, ConfigDocument>();
+  const trees: ConfigTree[] = [];
+  for (const scope of scopes) {
+    for (const document of inMergeOrder(scope, profiles)) {
+      const { name, format, content, value } = document;
+      const under = documents.get(name)?.value;
+      documents.set(name, {
+        name,
+        format,
+        content,
+        value: isTree(value) ? mergeLayers(isTree(under) ? [under, value] : [value]) : value,
+      });
+      if (isTree(value)) trees.push(value);
+    }
+  }
+  return { documents, values: mergeLayers(trees) };
+}
+
+/** Returns the documents of one scope that these profiles see, the strongest last. */
+export function inMergeOrder<Document extends DocumentKey>(
+  documents: readonly Document[],
+  profiles: readonly string[],
+): Document[] {
+  return [undefined, ...profiles].flatMap((profile) =>
+    documents.filter((document) => document.profile === profile).sort((a, b) => (a.name < b.name ? -1 : 1)),
+  );
+}
+
+/** Whether the values of one document hide those of another in the same scope, for every subscriber that sees both. */
+export const overridesDocument = (one: DocumentKey, other: DocumentKey): boolean =>
+  one.profile === other.profile ? one.name > other.name : other.profile === undefined;
+
+/** All checks use these words, so that a warning which two of them find can be shown once. */
+export const overrideWarning = (document: DocumentKey, name: string): string =>
+  `the document ${documentId(document)} overrides ${name}; to change its value, set it with --document ${document.name}${document.profile === undefined ? '' : ` --profile ${document.profile}`}`;

@@ -1,0 +1,63 @@
+/** Finds the values of a document by the keys under which subscribers get them, however the document spells those keys. */
+import { parseContent } from '../formats/parse.js';
+import { replaceScalars, scalarsOf, type WrittenScalar } from '../formats/rewrite.js';
+import { leavesOf } from '../json-pointer.js';
+import { documentId, KEY_TABLE } from '../names.js';
+import type { EncryptableDocument } from './encrypted-document.js';
+import { isEncrypted } from './encrypted-value.js';
+import { isNumericPassword, looksSecret, mayLookSecret } from './secret-names.js';
+
+export interface NamedValue extends WrittenScalar {
+  /** The keys that have this value, such as `db.hosts.0`. A YAML alias gives one value several keys. */
+  readonly names: readonly string[];
+}
+
+/** The value of a text document is known by the document's name. No key of a tree begins with a line break in practice. */
+const TEXT_PREFIX = '\n';
+
+/** Returns the values of a document that is not encrypted as a whole, in the order of its text. @throws as `parseContent` */
+export function namedValuesOf(document: EncryptableDocument): NamedValue[] {
+  const { content, format, name } = document;
+  const id = documentId(document);
+  const values = scalarsOf(format, content, id).map((scalar) => ({
+    ...scalar,
+    names: [format === 'text' ? TEXT_PREFIX + name : nameOf(scalar.pointer)],
+  }));
+  if (format !== 'yaml' || !/\*|<</u.test(content)) return values;
+  // Each value is replaced by its index, so that the parser shows where aliases and merge keys take it.
+  const numbered = values.flatMap((scalar, index) =>
+    scalar.kind === 'other' ? [] : { scalar, literal: scalar.kind === 'string' ? `"${index}"` : `${index}` },
+  );
+  for (const [pointer, index] of leavesOf(parseContent(format, replaceScalars(content, numbered), id))) {
+    if (typeof index === 'string' || typeof index === 'number') values[Number(index)]?.names.push(nameOf(pointer));
+  }
+  return values;
+}
+
+/** Returns the values that a document has as plain text although they look like secrets. @throws as `parseContent` */
+export function unmarkedSecretsOf(document: EncryptableDocument): NamedValue[] {
+  if (document.encrypted || document.name === KEY_TABLE || !mayLookSecret(document.name + ' ' + document.content))
+    return [];
+  return namedValuesOf(document).filter((value) => !isEncrypted(value.text) && isSecretByItself(value));
+}
+
+/** Whether the name or the text of a value says that it is a secret. */
+export function isSecretByItself({ kind, names, text }: NamedValue): boolean {
+  return kind !== 'other' && names.some((name) => (kind === 'string' ? looksSecret : isNumericPassword)(name, text));
+}
+
+/** Returns the keys of the objects and lists in which the document has written a value. */
+export function enclosingNamesOf({ pointer }: NamedValue): string[] {
+  const names: string[] = [];
+  for (let end = pointer.lastIndexOf('/'); end > 0; end = pointer.lastIndexOf('/', end - 1))
+    names.push(nameOf(pointer.slice(0, end)));
+  return names;
+}
+
+/** `/db/hosts/0` and `/db.hosts[0]` are the same key, because a dot in a key nests the value. */
+function nameOf(pointer: string): string {
+  return pointer
+    .slice(1)
+    .replaceAll('/', '.')
+    .replaceAll(/\[(\d+)\]/gu, '.$1');
+}

@@ -1,0 +1,67 @@
+import { editDistance } from '@corral/primitives';
+import type { Declaration, DeclaredKey } from './declaration.js';
+import { describeAllowed } from './describe.js';
+import { isWithin } from './key-names.js';
+import type { ListedDeclaredKey } from './types.js';
+
+/** OpenFeature reads these sections of any configuration, beside the service's own classes. */
+const FLAG_SECTIONS = ['flags', '$evaluators'];
+/** A shorter word that differs in one letter is more often another name than a mistake, as with `tierA` and `tierB`. */
+const MISSPELT_LENGTH_MIN = 4;
+
+/** `a.b[0].c` lies in `a`, `a.b` and `a.b[0]`. */
+const sectionsOf = (name: string): string[] => [...name.matchAll(/[.[]/gu)].map(({ index }) => name.slice(0, index));
+
+const wordsOf = (name: string): string[] =>
+  name
+    .replaceAll(/([a-z])([A-Z\d])/gu, '$1 $2')
+    .toLowerCase()
+    .split(/[ ._-]+/u);
+
+/** What the present subscribers of a scope read. A key is known if any of them declares it, because versions differ during a deployment. */
+export class DeclaredKeys {
+  static readonly NONE = new DeclaredKeys([], true);
+  readonly byName: ReadonlyMap<string, DeclaredKey>;
+  /** Whether there are subscribers, and they read no other keys. */
+  readonly isComplete: boolean;
+  /** The sections that contain a declared key. */
+  readonly #sections = new Set<string>();
+
+  constructor(declarations: readonly Declaration[], hasOtherReaders: boolean) {
+    this.byName = new Map(declarations.flatMap(({ keys }) => keys.map((key) => [key.name, key] as const)));
+    this.isComplete = declarations.length > 0 && !hasOtherReaders && declarations.every(({ isPartial }) => !isPartial);
+    for (const name of this.byName.keys()) for (const section of sectionsOf(name)) this.#sections.add(section);
+  }
+
+  /** Lists the keys by name. `setNames` are those that have a value. */
+  list(setNames: readonly string[]): ListedDeclaredKey[] {
+    const set = new Set(setNames.flatMap((name) => [name, ...sectionsOf(name)]));
+    return [...this.byName.values()]
+      .sort((a, b) => (a.name < b.name ? -1 : 1))
+      .map((key) => ({ ...key, allowed: describeAllowed(key), isSet: set.has(key.name) }));
+  }
+
+  /** Whether it is certain that no running replica reads the key. */
+  isUnread(name: string): boolean {
+    if (!this.isComplete || this.#sections.has(name) || FLAG_SECTIONS.some((each) => isWithin(name, each)))
+      return false;
+    return ![name, ...sectionsOf(name)].some((each) => this.byName.has(each));
+  }
+
+  /**
+   * Returns the declared key that an unread one probably means. They may differ in case and separators, or in one letter of one word.
+   * `amountMin` beside `amountMax` and `host2` beside `host` are further keys, which often precede their code.
+   */
+  meantBy(name: string): string | undefined {
+    const words = wordsOf(name);
+    return [...this.byName.keys()].find((declared) => {
+      const others = wordsOf(declared);
+      if (others.join('') === words.join('')) return true;
+      const [at, ...more] = words.flatMap((word, index) => (word === others[index] ? [] : index));
+      if (others.length !== words.length || more.length > 0) return false;
+      const [one, other] = [words[at!]!, others[at!]!];
+      const isLong = Math.max(one.length, other.length) >= MISSPELT_LENGTH_MIN;
+      return isLong && !/\d/u.test(one + other) && editDistance(one, other) === 1;
+    });
+  }
+}
