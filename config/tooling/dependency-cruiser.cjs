@@ -3,7 +3,7 @@
  * caught.
  */
 
-const { layers, fakes } = require('./layers.cjs');
+const { layers, rooms, fakes } = require('./layers.cjs');
 
 const escape = (text) => text.replace(/[/.\-@]/g, '\\$&');
 const anyOf = (texts) => `(${texts.map(escape).join('|')})`;
@@ -71,15 +71,17 @@ const typeRules = Object.entries(layers)
     to: { path: `^${anyOf(layer.typesOf.map((other) => layers[other].home))}/`, dependencyTypesNot: ['type-only'] },
   }));
 
-/** The rows of apps/platform/src, from the top. A row imports only from itself and from the rows below it. */
-const platformRows = ['protocols', 'features', 'transport', 'core'];
-const platformRules = platformRows.map((row, index) => ({
-  name: `platform-${row}`,
-  comment: `apps/platform/src/${row} may import ${platformRows.slice(index).join(', ')}; see apps/platform/README.md.`,
-  severity: 'error',
-  from: { path: `^apps/platform/src/${row}/`, pathNot: testCode },
-  to: { path: '^apps/platform/src/', pathNot: `^apps/platform/src/${anyOf(platformRows.slice(index))}/` },
-}));
+/** A room imports only from itself and from the rooms below it. */
+const roomRules = Object.entries(rooms).flatMap(([name, order]) => {
+  const source = `^${escape(layers[name].home)}/src/`;
+  return order.map((room, index) => ({
+    name: `${name}-${room}`,
+    comment: `${room} of ${name} may import ${order.slice(0, index + 1).join(', ')}; see config/tooling/layers.cjs.`,
+    severity: 'error',
+    from: { path: `${source}${room}/`, pathNot: testCode },
+    to: { path: source, pathNot: `${source}${anyOf(order.slice(0, index + 1))}/` },
+  }));
+});
 
 /** In libs/api/api, `direct/` and `remote/` both import `contract/`, and never each other. */
 const apiRules = Object.entries({
@@ -100,7 +102,7 @@ module.exports = {
     ...layerRules,
     ...npmRules,
     ...typeRules,
-    ...platformRules,
+    ...roomRules,
     ...apiRules,
     {
       name: 'modules-know-no-protocol',

@@ -371,6 +371,12 @@ const layers = {
   },
 };
 
+/** The folders of `src` in the larger packages, from the bottom. A folder may import from itself and from those before it. */
+const rooms = {
+  'live-config': ['values', 'records', 'rollout', 'znodes', 'plan', 'store', 'controller', 'subscription'],
+  platform: ['core', 'transport', 'features', 'protocols'],
+};
+
 /** Any test may import these stand-ins for a member and a platform, in addition to what its package's row allows. Shipping code may not. */
 const fakes = ['storage-memory', 'member', 'serving', 'importers'];
 
@@ -396,4 +402,4 @@ for (const [name, layer] of Object.entries(layers)) {
   }
 }
 
-module.exports = { layers, wings, fakes, entryPoints };
+module.exports = { layers, wings, rooms, fakes, entryPoints };
