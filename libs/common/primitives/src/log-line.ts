@@ -1,5 +1,3 @@
-import type { LogFields, LogLevel } from './logger.js';
-
 const CAUSES_MAX = 16;
 
 /** What a log line says. */
@@ -62,3 +60,14 @@ function oneLine(text: string): string {
     character === '\n' ? '\\n' : `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`,
   );
 }
+
+export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
+
+/** The facts of a log line, written as key=value. */
+export type LogFields = Readonly<Record<string, unknown>>;
+
+/** The port through which every package logs. The message is a verb and its object; values go into the fields. */
+export type Logger = (level: LogLevel, message: string, fields?: LogFields) => void;
+
+/** Discards everything. */
+export const silentLogger: Logger = () => undefined;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { nearest } from './nearest.js';
+import { nearest } from './unknown-option.js';
 
 describe('nearest', () => {
   it.each([

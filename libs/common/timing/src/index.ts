@@ -1,9 +1,9 @@
 /** This package has no public API. Its exports are for Corral's own packages, and may change in any release. */
-export { abortReason } from './abort-reason.js';
 export { endsWithin, timedSignal, withDeadline, withLimit } from './deadline.js';
 export { HostClock } from './host-clock.js';
 export { keepTrying, type RetryPolicy } from './keep-trying.js';
 export {
+  abortReason,
   type LinkedSignal,
   linkSignals,
   onAbort,

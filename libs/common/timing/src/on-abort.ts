@@ -1,5 +1,4 @@
 import { setMaxListeners } from 'node:events';
-import { abortReason } from './abort-reason.js';
 import type { Timers } from './timers.js';
 
 const nothing = (): void => undefined;
@@ -102,4 +101,13 @@ export function follow(controller: AbortController, sources: readonly (AbortSign
     stops.push(onAbort(source, abort));
   }
   return release;
+}
+
+/** The reason of a signal; as an error, even if it is another value. */
+export function abortReason(signal: AbortSignal | undefined): Error {
+  const reason: unknown = signal?.reason;
+  // In a `vm` context, such as a Jest test, a DOMException is no instance of that context's Error.
+  return reason instanceof Error || reason instanceof DOMException
+    ? reason
+    : new Error(`aborted: ${String(reason)}`, { cause: reason });
 }

@@ -3,8 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { ConnectionOptions } from 'node:tls';
 import { InvalidOptionError } from './errors/connection-errors.js';
 import type { ClientOptions } from './options.js';
-import type { AuthInfo } from './session/credentials.js';
-import { parseCredentials } from './session/parse-credentials.js';
+import { type AuthInfo, parseCredentials } from './session/credentials.js';
 
 const SERVER_DEFAULT = '127.0.0.1:2181';
 

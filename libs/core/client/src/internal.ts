@@ -2,7 +2,7 @@
 
 export type { OptionNames } from '@corral/primitives';
 export { SURVEY_ANSWER_BYTES_MAX } from '@corral/wire';
-export { ACL_POLICY_PATH, AclPolicy, type AclRule, decodeAclPolicy, encodeAclPolicy } from './acl/acl-policy.js';
+export { ACL_POLICY_PATH, AclPolicy, type AclRule, decodeAclPolicy, encodeAclPolicy } from './acl/creation-acls.js';
 export {
   CALL_OPTIONS,
   type CallClient,
@@ -32,12 +32,11 @@ export { endSession, readSessions, readWatchers } from './operations/session-adm
 export { transferLeadership } from './operations/transfer-leadership.js';
 export { CLIENT_OPTIONS, FOREIGN_CLIENT_OPTIONS, socketTransport } from './options.js';
 export { type ClientHost, uuidFrom } from './ports/client-host.js';
-export { lastKnownLookup } from './ports/last-known-lookup.js';
 export { offLoop, offLoopWork } from './ports/off-loop.js';
-export { firstLookupsEnded } from './ports/tcp-transport.js';
+export { firstLookupsEnded, lastKnownLookup } from './ports/tcp-transport.js';
 export { formatHost } from './session/connect-string.js';
 export { isCurrent } from './session/connection-state.js';
-export { parseCredentials } from './session/parse-credentials.js';
+export { parseCredentials } from './session/credentials.js';
 export { AsyncQueue } from './streams/async-queue.js';
 export { answerSurveys } from './surveys/answer-surveys.js';
 export { type MemberAddress, memberAddresses } from './surveys/member-addresses.js';

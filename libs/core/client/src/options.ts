@@ -16,9 +16,8 @@ import { type ClientHost, clientHostOf } from './ports/client-host.js';
 import { TcpTransport } from './ports/tcp-transport.js';
 import type { Transport } from './ports/transport.js';
 import { type ConnectString, parseConnectString } from './session/connect-string.js';
-import type { AuthInfo } from './session/credentials.js';
-import { parseCredentials } from './session/parse-credentials.js';
-import type { RequestTracer } from './tracing/request-tracer.js';
+import { type AuthInfo, parseCredentials } from './session/credentials.js';
+import type { RequestTracer } from './tracing/request-trace.js';
 
 /** The options of a client. Only `connect` is required. */
 export interface ClientOptions {

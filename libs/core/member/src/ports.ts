@@ -2,7 +2,7 @@ import type { Logger, SessionId } from '@corral/primitives';
 import type { RecordWriter } from '@corral/wire';
 import type { TransactionLog } from '@corral/zab';
 import type { TreeStore } from '@corral/znode';
-import type { AuditTrail } from './audit/audit-trail.js';
+import type { AuditTrail } from './audit/audited-operations.js';
 import type { BackupSource } from './backup/backup-source.js';
 import type { SessionIds } from './sessions/session-ids.js';
 import type { Metrics, TrafficCounters } from './status/status.js';

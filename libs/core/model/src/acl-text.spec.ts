@@ -1,6 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { formatAcl, parseAcl } from './acl-text.js';
-import { OPEN_ACL } from './acl.js';
+import { formatAcl, OPEN_ACL, parseAcl } from './acl.js';
 
 it.each(['world:anyone:cdrwa', 'digest:ann:x1y2=:cdrw', 'x509:CN=a:b,O=c:r'])('%s is read as it is written', (text) => {
   expect(formatAcl(parseAcl(text)!)).toBe(text);

@@ -1,6 +1,14 @@
-export { type Acl, type Identity, OPEN_ACL, Perms, READ_ACL } from './acl.js';
-export { formatAcl, parseAcl } from './acl-text.js';
+export { type Acl, formatAcl, type Identity, OPEN_ACL, parseAcl, Perms, READ_ACL } from './acl.js';
 export { CreateFlag, type CreateMode, createModeOf } from './create-mode.js';
+export {
+  type EnsembleServer,
+  type EnsembleServers,
+  formatEnsemble,
+  formatServer,
+  parseEnsemble,
+  parseServer,
+  SERVER_FORM,
+} from './ensemble/ensemble-servers.js';
 export {
   CONTAINER_OWNER,
   type Ownership,
@@ -9,8 +17,6 @@ export {
   TTL_MS_MAX,
   ttlOwner,
 } from './ephemeral-owner.js';
-export { type EnsembleServer, formatServer, parseServer, SERVER_FORM } from './ensemble/ensemble-server.js';
-export { type EnsembleServers, formatEnsemble, parseEnsemble } from './ensemble/ensemble-servers.js';
 export { ErrorCode } from './error-code.js';
 export { OpCode } from './op-code.js';
 export * from './path.js';

@@ -1,16 +1,15 @@
-import { describe, expect, it } from '@jest/globals';
 import { OpCode } from '@corral/model';
 import { expectMalformed, type Golden, goldenFiles, readGolden } from '@corral/wire/testing';
+import { describe, expect, it } from '@jest/globals';
 import {
   readConnectRequest,
   readConnectResponse,
   writeConnectRequest,
   writeConnectResponse,
 } from './client/connect.js';
+import { readReplyHeader, readRequestHeader, writeReplyHeader, writeRequestHeader } from './client/headers.js';
 import { operationCodecs } from './client/operation-codecs.js';
 import type { OperationCodec, RecordCodec } from './client/record-codec.js';
-import { readReplyHeader, writeReplyHeader } from './client/reply-header.js';
-import { readRequestHeader, writeRequestHeader } from './client/request-header.js';
 import { UnknownTypeError } from './errors.js';
 import { RecordReader } from './record-reader.js';
 import { RecordWriter } from './record-writer.js';

@@ -1,7 +1,7 @@
 import type { ServerId } from '@corral/primitives';
 import type { ConfigurationSource } from './configuration/configuration.js';
 import type { LostData } from './election/abstention.js';
-import type { QuorumVerifier } from './quorum/quorum-verifier.js';
+import type { QuorumVerifier } from './quorum/verifiers.js';
 import type { Timing } from './timing.js';
 
 export interface ReplicaOptions {

@@ -1,6 +1,4 @@
 import { type Acl, ErrorCode, type Identity, OPEN_ACL } from '@corral/model';
-import { isIpRule, matchesIp } from './ip-rule.js';
-import { includesRole, isRole } from './roles.js';
 
 /** Identities of this scheme may do everything, whatever the ACL says. */
 export const SUPER_SCHEME = 'super';
@@ -133,4 +131,69 @@ function dropDuplicates(acl: readonly Acl[]): readonly Acl[] {
 /** The ACL for clients without admin permission: digests without their hashes. */
 export function maskDigests(acl: readonly Acl[]): readonly Acl[] {
   return acl.map((entry) => (entry.scheme === 'digest' ? { ...entry, id: entry.id.replace(/:.*/u, ':x') } : entry));
+}
+
+/** The id of an `ip` ACL entry: an IPv4 address, or a network as `address/bits`. */
+interface IpRule {
+  readonly address: number;
+  readonly bits: number;
+}
+
+/** Whether an ACL may name this address or network. */
+export function isIpRule(text: string): boolean {
+  return parseRule(text) !== undefined;
+}
+
+/** Whether the client's address matches the rule. */
+export function matchesIp(address: string, ruleText: string): boolean {
+  const rule = parseRule(ruleText);
+  const client = parseAddress(address);
+  if (rule === undefined || client === undefined) return false;
+  return rule.bits === 0 || (rule.address ^ client) >>> (32 - rule.bits) === 0;
+}
+
+function parseRule(text: string): IpRule | undefined {
+  const slash = text.indexOf('/');
+  const address = parseAddress(slash === -1 ? text : text.slice(0, slash));
+  if (address === undefined) return undefined;
+  if (slash === -1) return { address, bits: 32 };
+  const bitsText = text.slice(slash + 1);
+  if (!/^[+-]?\d{1,9}$/u.test(bitsText)) return undefined;
+  const bits = Number(bitsText);
+  return bits >= 0 && bits <= 32 ? { address, bits } : undefined;
+}
+
+function parseAddress(text: string): number | undefined {
+  const parts = text.split('.');
+  while (parts.length > 0 && parts.at(-1) === '') parts.pop();
+  if (parts.length !== 4) return undefined;
+  let address = 0;
+  for (const part of parts) {
+    if (!/^[+-]?\d{1,9}$/u.test(part)) return undefined;
+    const octet = Number(part);
+    if (octet < 0 || octet > 255) return undefined;
+    address = (address << 8) | octet;
+  }
+  return address;
+}
+
+/** The platform's roles. Each includes those before it. */
+const ROLES: readonly string[] = ['reader', 'writer', 'admin'];
+/** What a role is granted on. All but namespaces are the beginnings of names. */
+const RESOURCES: readonly string[] = ['namespace', 'services', 'locks', 'failover'];
+
+/** Whether an ACL may name this role: `writer:namespace:shop`. */
+export function isRole(id: string): boolean {
+  const [role = '', resource = '', ...name] = id.split(':');
+  return ROLES.includes(role) && RESOURCES.includes(resource) && name.join(':') !== '';
+}
+
+/** Whether a client with the role `granted` has the role `required`, too: `admin:services:*` includes `writer:services:shop-`. */
+export function includesRole(granted: string, required: string): boolean {
+  const [grantedRole = '', grantedResource, ...grantedName] = granted.split(':');
+  const [requiredRole = '', requiredResource, ...requiredName] = required.split(':');
+  if (grantedResource !== requiredResource || ROLES.indexOf(grantedRole) < ROLES.indexOf(requiredRole)) return false;
+  const [held, wanted] = [grantedName.join(':'), requiredName.join(':')];
+  if (held === '*' || held === wanted) return true;
+  return grantedResource !== 'namespace' && wanted !== '*' && wanted.startsWith(held);
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { isIpRule, matchesIp } from './ip-rule.js';
+import { isIpRule, matchesIp } from './access.js';
 
 describe('the id of an ip entry', () => {
   it.each([

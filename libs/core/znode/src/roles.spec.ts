@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { includesRole, isRole } from './roles.js';
+import { includesRole, isRole } from './access.js';
 
 it.each([
   ['writer:namespace:shop', 'writer:namespace:shop', true],

@@ -1,24 +1,26 @@
-import { assert, NO_SESSION, type SessionId, type Zxid } from '@corral/primitives';
 import {
   type Acl,
   CONTAINER_OWNER,
   ErrorCode,
   EventType,
   type NodeChange,
-  OPEN_ACL,
   OpCode,
+  OPEN_ACL,
   parentPath,
+  READ_ACL,
   ROOT_PATH,
   type Transaction,
   type TransactionHeader,
   ttlOwner,
 } from '@corral/model';
+import { assert, NO_SESSION, type SessionId, type Zxid, ZXID_ZERO } from '@corral/primitives';
 import type { AclCodec } from './acl-codec.js';
 import { FuzzyTree } from './fuzzy-tree.js';
-import { createInitialZnodes } from './initial-znodes.js';
 import { OwnedZnodes } from './owned-znodes.js';
-import { QuotaTracker } from './quota-tracker.js';
+import { QUOTA_ROOT, QuotaTracker } from './quotas.js';
 import * as records from './record.js';
+import { setChildCount, stampAcl } from './record.js';
+import { CONFIG_PATH, SYSTEM_ROOT } from './system-paths.js';
 import type { TreeStore } from './tree-store.js';
 import { type DeliverEvent, WatchTable } from './watches.js';
 
@@ -274,4 +276,21 @@ export class Tree<W extends object = object> {
 
 function lengthOf(data: Uint8Array | null): number {
   return data === null ? 0 : data.length;
+}
+
+const CHILD_COUNTS = { [ROOT_PATH]: 1, [SYSTEM_ROOT]: 2, [QUOTA_ROOT]: 0, [CONFIG_PATH]: 0 };
+
+/** Creates the root and ZooKeeper's own znodes in an empty store, as a new Apache member does. */
+function createInitialZnodes(store: TreeStore, aclCodec: AclCodec): void {
+  for (const [path, childCount] of Object.entries(CHILD_COUNTS)) {
+    const acl = aclCodec.encode(path === CONFIG_PATH ? READ_ACL : OPEN_ACL);
+    store.insert(path, { data: new Uint8Array(0), acl, zxid: ZXID_ZERO, timeMs: 0, owner: NO_SESSION });
+    store.state.znodeCount += 1;
+    store.state.dataSizeBytes += path.length;
+    const record = store.get(path)!;
+    setChildCount(record, childCount);
+    if (path === CONFIG_PATH) stampAcl(record, -1);
+    store.put(path, record);
+  }
+  store.transactionApplied();
 }

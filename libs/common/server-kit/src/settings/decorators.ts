@@ -7,9 +7,26 @@ import {
   textRule,
   wordsRule,
 } from '@corral/primitives';
+import type * as classValidator from 'class-validator';
 import type { ValidationError } from 'class-validator';
+import { createRequire } from 'node:module';
 import { isIP } from 'node:net';
-import { ValidateBy, Validator } from './validation.js';
+
+// The parts of class-validator that settings need. Its index loads some 300 modules of built-in constraints, among them a phone number
+// database, before a restarted member could serve.
+
+type Library = typeof classValidator;
+
+const { ValidateBy } = createRequire(import.meta.url)(
+  'class-validator/cjs/decorator/common/ValidateBy.js',
+) as Library;
+export const { ValidateNested } = createRequire(import.meta.url)(
+  'class-validator/cjs/decorator/common/ValidateNested.js',
+) as Library;
+export const { IsDefined } = createRequire(import.meta.url)(
+  'class-validator/cjs/decorator/common/IsDefined.js',
+) as Library;
+const { Validator } = createRequire(import.meta.url)('class-validator/cjs/validation/Validator.js') as Library;
 
 /** The rule as a constraint of class-validator. */
 export function Obeys({ accepts, allowed }: Pick<SettingRule, 'accepts' | 'allowed'>): PropertyDecorator {

@@ -1,7 +1,7 @@
-import { expect, it } from '@jest/globals';
 import type { Stat } from '@corral/model';
 import { firstSessionId, type ServerId } from '@corral/primitives';
-import { isOwnCreation } from './protection.js';
+import { expect, it } from '@jest/globals';
+import { isOwnCreation } from './create-znode.js';
 
 // Above 127 the highest bit of a session id is set, so that it is a negative number.
 it.each([1, 200])('recognizes an ephemeral znode by its session on member %i', (id) => {

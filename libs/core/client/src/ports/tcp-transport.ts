@@ -1,11 +1,25 @@
-import type { LookupAddress } from 'node:dns';
+import { LastKnown } from '@corral/primitives';
+import dns, { type LookupAddress } from 'node:dns';
 import { connect as connectTcp, type LookupFunction } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
-import { lastKnownAddresses } from './last-known-lookup.js';
-import { readIntoShared } from './shared-read-buffer.js';
 import { SocketChannel } from './socket-channel.js';
 import { TlsChannel } from './tls-channel.js';
 import type { Channel, ChannelListener, HostAddress, Transport } from './transport.js';
+
+const lastKnownAddresses = (): LastKnown<LookupAddress> =>
+  new LastKnown({
+    lookUp: (name, done) => dns.lookup(name, { all: true, hints: dns.ADDRCONFIG }, done),
+    after: (ms, run) => setTimeout(run, ms).unref(),
+  });
+
+/** Returns a `lookup` for sockets, with a memory of its own. It answers with the last known addresses while the name servers are slow. */
+export function lastKnownLookup(): LookupFunction {
+  const known = lastKnownAddresses();
+  return (name, { all }, done) =>
+    known.addressesOf(name, (error, found) =>
+      all === true ? done(error, found) : done(error, found[0]?.address ?? '', found[0]?.family),
+    );
+}
 
 /** All clients of a process share the addresses, so only the first waits for a slow name server. */
 const serverAddresses = lastKnownAddresses();
@@ -69,4 +83,35 @@ function shuffle(addresses: readonly LookupAddress[], random: () => number): Loo
     .map((address) => ({ address, rank: random() }))
     .sort((a, b) => a.rank - b.rank)
     .map(({ address }) => address);
+}
+
+/** Read from one connection before the next has its turn. */
+const READ_BUFFER_BYTES = 64 * 1024;
+
+/** Allocated with the first connection. */
+let readBuffer: Buffer | undefined;
+
+/** The option `onread` of a socket. */
+interface SharedReading {
+  readonly buffer: Buffer;
+  readonly callback: (lengthBytes: number) => boolean;
+}
+
+/**
+ * Lets all sockets of the process read into one buffer, and passes on a copy. Otherwise Node allocates 64 KiB for every read, and garbage
+ * collection dominates when many clients get an event at once.
+ */
+function readIntoShared(onBytes: (chunk: Buffer) => void): SharedReading {
+  readBuffer ??= Buffer.allocUnsafeSlow(READ_BUFFER_BYTES);
+  const buffer = readBuffer;
+  return {
+    buffer,
+    callback: (lengthBytes) => {
+      // A copy, because users may keep parts of it.
+      const chunk = Buffer.allocUnsafe(lengthBytes);
+      buffer.copy(chunk, 0, 0, lengthBytes);
+      onBytes(chunk);
+      return true;
+    },
+  };
 }

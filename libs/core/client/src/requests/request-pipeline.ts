@@ -1,4 +1,5 @@
 import { ErrorCode, OpCode } from '@corral/model';
+import { Queue } from '@corral/primitives';
 import { ProtocolViolationError, type RecordReader } from '@corral/wire';
 import {
   ConnectionLossError,
@@ -10,9 +11,8 @@ import { errorOfCode } from '../errors/error-of-code.js';
 import { UnimplementedError } from '../errors/server-errors.js';
 import type { ClientSettings } from '../options.js';
 import type { ServerConnection } from '../session/server-connection.js';
-import type { WatchRegistration, WatchKind } from '../watches/watch-table.js';
-import { RequestQueue } from './request-queue.js';
-import type { Request } from './request.js';
+import type { WatchKind, WatchRegistration } from '../watches/watch-table.js';
+import type { Request, RequestOwner } from './request.js';
 
 /** At most so much is encoded in one turn; the rest waits until it is sent. */
 const TURN_SIZE_BYTES_MAX = 1024 * 1024;
@@ -201,5 +201,87 @@ export class RequestPipeline {
   /** Fails all requests. */
   failAll(errorFor: (request: Request) => Error): void {
     for (const request of this.#queue.takeAll()) if (!request.settled) request.fail(errorFor(request));
+  }
+}
+
+/** After so many lost connections a request is failed: it may be the reason for them. */
+const LOSSES_MAX = 8;
+
+/** Abandoned requests are removed when there are more than these, and when they are the majority. */
+const ABANDONED_MAX = 1024;
+
+/** The requests of a client in order: those that wait to be sent, and those that wait for their replies. */
+class RequestQueue implements RequestOwner {
+  readonly #waiting = new Queue<Request>();
+  readonly #underWay = new Queue<Request>();
+  /** Abandoned requests among those that wait to be sent. */
+  #abandonedCount = 0;
+
+  /** All requests except the abandoned ones that were not sent. */
+  get size(): number {
+    return this.#waiting.size - this.#abandonedCount + this.#underWay.size;
+  }
+
+  /** The request whose reply is due next; it stays in the queue. */
+  get due(): Request | undefined {
+    return this.#underWay.first;
+  }
+
+  add(request: Request): void {
+    request.owner = this;
+    this.#waiting.push(request);
+  }
+
+  /** Without this, requests with a timeout would pile up while the client is disconnected. What was sent stays: its reply will come. */
+  abandoned(request: Request): void {
+    if (request.xid !== 0) return;
+    this.#abandonedCount += 1;
+    if (this.#abandonedCount < ABANDONED_MAX || this.#abandonedCount * 2 < this.#waiting.size) return;
+    for (const waiting of this.#waiting.drain()) if (!waiting.settled) this.#waiting.push(waiting);
+    this.#abandonedCount = 0;
+  }
+
+  /** The next request to send; abandoned ones are skipped. */
+  nextToSend(): Request | undefined {
+    for (;;) {
+      const request = this.#waiting.shift();
+      if (request === undefined || !request.settled) return request;
+      this.#abandonedCount -= 1;
+    }
+  }
+
+  sent(request: Request): void {
+    this.#underWay.push(request);
+  }
+
+  /** Removes the request whose reply has arrived. */
+  nextAnswered(): Request | undefined {
+    return this.#underWay.shift();
+  }
+
+  /**
+   * Puts repeatable requests back to the front, in order, and returns the others, whose outcome is unknown. `couldChange`: whether the server
+   * accepted writes; if not, all requests are repeatable.
+   */
+  connectionLost(couldChange: boolean): Request[] {
+    const outcomeUnknown: Request[] = [];
+    const again: Request[] = [];
+    for (const request of this.#underWay.drain()) {
+      if (request.settled) continue;
+      request.xid = 0;
+      request.lossCount += 1;
+      const mayRepeat = request.operation.repeatable || !couldChange;
+      (mayRepeat && request.lossCount <= LOSSES_MAX ? again : outcomeUnknown).push(request);
+    }
+    const waiting = this.#waiting.drain();
+    for (const request of again) this.#waiting.push(request);
+    for (const request of waiting) this.#waiting.push(request);
+    return outcomeUnknown;
+  }
+
+  /** Removes all requests, the oldest first. */
+  takeAll(): Request[] {
+    this.#abandonedCount = 0;
+    return [...this.#underWay.drain(), ...this.#waiting.drain()];
   }
 }

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { parseCredentials } from './parse-credentials.js';
+import { parseCredentials } from './credentials.js';
 
 it.each(['digest:ada:secret\r\n', '# the operator\r\ndigest:ada:secret'])(
   'reads a file that a Windows editor has saved: %j',

@@ -1,8 +1,8 @@
+import type { BackoffLimits } from '@corral/primitives';
 import type { ClientSettings } from '../options.js';
 import type { HostAddress } from '../ports/transport.js';
 import { sendFourLetterWord } from './four-letter-word.js';
-import { HostRotation } from './host-rotation.js';
-import type { BackoffLimits } from '@corral/primitives';
+import { HostRotation } from './server-choice.js';
 
 /** The values of ZooKeeper's Java client: an ensemble may be without a quorum for long. */
 const BACKOFF_LIMITS: BackoffLimits = { minMs: 100, maxMs: 60_000 };

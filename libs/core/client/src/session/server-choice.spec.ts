@@ -1,7 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { ScriptedServers } from '../scripted-servers.fake.js';
-import { HostRotation } from './host-rotation.js';
-import { ServerChooser } from './server-choice.js';
+import { HostRotation, ServerChooser } from './server-choice.js';
 
 const at = (names: string) =>
   names

@@ -1,23 +1,27 @@
 import { type ConnectResponse, OpCode, type SetWatchesRequest } from '@corral/model';
 import { formatSessionId } from '@corral/primitives';
-import { SessionExpiredError, TooManyRequestsError, type UnreachedServer } from '../errors/connection-errors.js';
+import type { Timers } from '@corral/timing';
+import {
+  ClientClosedError,
+  SessionExpiredError,
+  TooManyRequestsError,
+  type UnreachedServer,
+} from '../errors/connection-errors.js';
 import { closeSession } from '../operations/operations.js';
 import type { ClientSettings } from '../options.js';
 import type { HostAddress } from '../ports/transport.js';
 import { RequestPipeline } from '../requests/request-pipeline.js';
 import { Request } from '../requests/request.js';
 import { ClientWatches } from '../watches/client-watches.js';
-import { ServerCapabilities } from './server-capabilities.js';
-import { isConnected, ConnectionStates } from './connection-state.js';
 import { formatHost } from './connect-string.js';
+import { ConnectionStates, isConnected } from './connection-state.js';
 import type { AuthInfo } from './credentials.js';
-import { Deadline } from './deadline.js';
 import { Dialer } from './dialer.js';
-import { Closing } from './closing.js';
-import type { ServerConnection } from './server-connection.js';
-import { SessionRestore } from './session-restore.js';
 import { ReadWriteSearch } from './read-write-search.js';
 import { type ReplyHandlers, routeReply, skipReply } from './route-reply.js';
+import { ServerCapabilities } from './server-capabilities.js';
+import type { ServerConnection } from './server-connection.js';
+import { SessionRestore } from './session-restore.js';
 import { Session } from './session.js';
 
 /** The client closes without the server's answer after this time. */
@@ -327,5 +331,64 @@ export class SessionDriver {
     this.#pipeline.failAll(({ operation, path }) => new SessionExpiredError(operation.name, path));
     // The requests above fail before the listeners are called, so that requests from listeners belong to the next session.
     this.states.set('lost');
+  }
+}
+
+/** How and why a client closes. */
+class Closing {
+  /** `close()` was called: further requests are rejected. */
+  isRequested = false;
+  /** Set when the client closed itself. */
+  cause: Error | undefined;
+  /** Resolves when the client is closed. */
+  readonly done: Promise<void>;
+  #resolve: () => void = () => undefined;
+
+  constructor() {
+    this.done = new Promise((resolve) => (this.#resolve = resolve));
+  }
+
+  /** The error of requests that are made after the end. */
+  errorFor(operation: string): Error {
+    return this.cause ?? new ClientClosedError(operation);
+  }
+
+  complete(): void {
+    this.#resolve();
+  }
+}
+
+/**
+ * Calls back at a point in time, after everything that has arrived by then is processed: a process that was stopped for a while reads its
+ * sockets before it gives anything up.
+ */
+class Deadline {
+  readonly #timers: Timers;
+  #timer: unknown;
+  /** Discards a callback that was deferred before `clear`. */
+  #generation = 0;
+
+  constructor(timers: Timers) {
+    this.#timers = timers;
+  }
+
+  /** Calls `passed` at `atMs`, unless `clear` or `set` is called before. */
+  set(atMs: number, passed: () => void): void {
+    this.clear();
+    const generation = this.#generation;
+    this.#timer = this.#timers.setTimeout(
+      () => {
+        this.#timers.defer(() => {
+          if (generation === this.#generation) passed();
+        });
+      },
+      Math.max(Math.ceil(atMs - this.#timers.nowMs()), 0),
+    );
+  }
+
+  clear(): void {
+    this.#generation += 1;
+    this.#timers.clearTimeout(this.#timer);
+    this.#timer = undefined;
   }
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { parseConnectString } from './connect-string.js';
-import { nextHeartbeat } from './heartbeat.js';
-import { HostRotation } from './host-rotation.js';
 import { reportDelayMs, SentMarks } from './sent-marks.js';
+import { HostRotation } from './server-choice.js';
+import { nextHeartbeat } from './server-connection.js';
 
 describe('the connect string', () => {
   it.each([

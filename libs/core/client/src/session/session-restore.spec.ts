@@ -1,9 +1,9 @@
-import { expect, it } from '@jest/globals';
 import { ErrorCode, OpCode } from '@corral/model';
 import type { Zxid } from '@corral/primitives';
 import { RecordWriter } from '@corral/wire';
+import { expect, it } from '@jest/globals';
 import { ScriptedServers } from '../scripted-servers.fake.js';
-import { setWatchesRequests } from '../watches/set-watches.js';
+import { setWatchesRequests } from '../watches/client-watches.js';
 import type { ServerConnection } from './server-connection.js';
 import { SessionRestore } from './session-restore.js';
 

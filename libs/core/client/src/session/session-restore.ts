@@ -1,4 +1,5 @@
 import { ErrorCode, OpCode, type SetWatchesRequest } from '@corral/model';
+import type { Zxid } from '@corral/primitives';
 import {
   type RecordReader,
   writeAuthRequest,
@@ -6,9 +7,8 @@ import {
   writeSetWatchesRequest,
   Xid,
 } from '@corral/wire';
-import type { Zxid } from '@corral/primitives';
 import { errorOfCode } from '../errors/error-of-code.js';
-import { needsSetWatches2 } from '../watches/set-watches.js';
+import { needsSetWatches2 } from '../watches/client-watches.js';
 import { type AuthInfo, credentialBytes, Credentials, type Entry } from './credentials.js';
 import { needsSasl, SaslLogins } from './sasl/sasl-logins.js';
 import type { ServerConnection } from './server-connection.js';

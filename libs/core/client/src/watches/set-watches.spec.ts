@@ -1,7 +1,7 @@
-import { describe, expect, it } from '@jest/globals';
 import type { Zxid } from '@corral/primitives';
 import { RecordWriter, writeSetWatches2Request } from '@corral/wire';
-import { needsSetWatches2, setWatchesRequests } from './set-watches.js';
+import { describe, expect, it } from '@jest/globals';
+import { needsSetWatches2, setWatchesRequests } from './client-watches.js';
 
 const none = { data: [], exists: [], children: [], persistent: [], recursive: [] };
 const zxid = 7 as Zxid;

@@ -1,10 +1,15 @@
-import { type AuditEvent, formatSessionId, formatZxid, NO_SESSION, type SessionId } from '@corral/primitives';
 import { ErrorCode, type Identity, OpCode, type Transaction, type TransactionHeader } from '@corral/model';
+import { type AuditEvent, formatSessionId, formatZxid, NO_SESSION, type SessionId } from '@corral/primitives';
 import type { RecordReader } from '@corral/wire';
 import type { Connection } from '../connections/connection.js';
 import type { PendingRequest } from '../requests/pending-request.js';
-import type { AuditTrail } from './audit-trail.js';
-import { type AuditedOperation, operationName, operationOfChange, operationsOf } from './audited-operations.js';
+import {
+  type AuditedOperation,
+  type AuditTrail,
+  operationName,
+  operationOfChange,
+  operationsOf,
+} from './audited-operations.js';
 
 const errorNames = new Map<number, string>(Object.entries(ErrorCode).map(([name, code]) => [code, name]));
 

@@ -1,4 +1,5 @@
 import { type NodeChange, OpCode } from '@corral/model';
+import type { Audit } from '@corral/primitives';
 import { MalformedRecordError, readMultiRequest, type RecordReader } from '@corral/wire';
 
 /** One operation of a request, and the znode that it names. */
@@ -57,4 +58,11 @@ export function operationsOf(type: number, reader: RecordReader): readonly Audit
 /** What a change did. A sequential znode has its final name here. */
 export function operationOfChange(change: NodeChange): AuditedOperation {
   return { operation: NAMES[change.type] ?? '', path: 'path' in change ? change.path : undefined };
+}
+
+/** Where a member reports who did what. Writes, sessions, logins and refusals are always reported. */
+export interface AuditTrail {
+  readonly record: Audit;
+  /** Whether reads that succeed are reported too. */
+  readonly includesReads: boolean;
 }

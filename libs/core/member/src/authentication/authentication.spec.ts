@@ -1,11 +1,11 @@
-import { beforeEach, describe, expect, it } from '@jest/globals';
 import { type Acl, CreateFlag, OpCode, Perms } from '@corral/model';
 import { MemoryTransactionLog, MemoryTreeStore } from '@corral/storage-memory';
 import { digestMd5Response, parseDirectives, parseScram, Scram } from '@corral/wire';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { FakeClient } from '../connections/client.fake.js';
 import { createOf, readOf } from '../requests/requests.fake.js';
 import { StandaloneStage } from '../standalone/standalone-stage.fake.js';
-import { hashFunctions } from './hash-functions.js';
+import { hashFunctions } from './authentication.js';
 import { type AuthenticationOptions, DEFAULT_AUTHENTICATION, type TokenHolder, type TokenHolders } from './options.js';
 
 const passwords = new Map([

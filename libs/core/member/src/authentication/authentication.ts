@@ -1,12 +1,27 @@
-import { createHash } from 'node:crypto';
 import type { AuthRequest, Identity } from '@corral/model';
+import {
+  digestMd5Response,
+  type HashFunctions,
+  parseDirectives,
+  parseScram,
+  Scram,
+  SCRAM_HEADER,
+  type ScramKeys,
+  unescapeScramName,
+} from '@corral/wire';
 import { SUPER_SCHEME } from '@corral/znode';
+import { createHash, createHmac, pbkdf2Sync, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { ClientChannel } from '../ports.js';
-import { DigestMd5Exchange } from './digest-md5-exchange.js';
 import { GssapiExchange } from './gssapi-exchange.js';
 import type { AuthenticationOptions, TokenHolder } from './options.js';
-import type { SaslExchange } from './sasl-exchange.js';
-import { ScramCredentials, ScramExchange } from './scram-exchange.js';
+import { PASSWORD_TOKEN_BYTES_MAX, type SaslExchange, type SaslStep, type SaslUsers } from './sasl-exchange.js';
+
+/** The hash functions of Node, for SASL. */
+export const hashFunctions: HashFunctions = {
+  hash: (algorithm, bytes) => createHash(algorithm).update(bytes).digest(),
+  hmac: (key, text) => createHmac('sha256', key).update(text).digest(),
+  pbkdf2: (password, salt, iterations) => pbkdf2Sync(password, salt, iterations, 32, 'sha256'),
+};
 
 type Peer = Pick<ClientChannel, 'remoteAddress' | 'certificateSubject'>;
 
@@ -115,4 +130,131 @@ export function digestOf(userAndPassword: string, algorithm = 'sha1'): string {
 
 function textOf(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString('utf8');
+}
+
+/** The realm of ZooKeeper's servers. */
+const REALM = 'zk-sasl-md5';
+const SERVICE = 'zookeeper/';
+
+/** The server's side of DIGEST-MD5. */
+class DigestMd5Exchange implements SaslExchange {
+  readonly tokenBytesMax = PASSWORD_TOKEN_BYTES_MAX;
+  readonly #users: SaslUsers;
+  readonly #nonce = randomBytes(24).toString('base64');
+  #isChallenged = false;
+  claimedUser: string | undefined;
+
+  constructor(users: SaslUsers) {
+    this.#users = users;
+  }
+
+  take(token: Buffer): SaslStep | undefined {
+    if (this.#isChallenged) return this.#verify(parseDirectives(token.toString('utf8')));
+    this.#isChallenged = true;
+    const challenge = `realm="${REALM}",nonce="${this.#nonce}",charset=utf-8,algorithm=md5-sess`;
+    return { reply: Buffer.from(challenge) };
+  }
+
+  #verify(directives: ReadonlyMap<string, string>): SaslStep | undefined {
+    const user = directives.get('username') ?? '';
+    this.claimedUser = user;
+    const uri = directives.get('digest-uri') ?? '';
+    const password = this.#users.passwordOf(user);
+    const isForUs = directives.get('nonce') === this.#nonce && uri.startsWith(SERVICE);
+    const isPlain = (directives.get('qop') ?? 'auth') === 'auth' && directives.get('nc') === '00000001';
+    if (password === undefined || !isForUs || !isPlain) return undefined;
+    const inputs = {
+      user,
+      realm: directives.get('realm') ?? '',
+      password,
+      nonce: this.#nonce,
+      cnonce: directives.get('cnonce') ?? '',
+      nonceCount: '00000001',
+      uri,
+      authorizationId: directives.get('authzid'),
+    };
+    if (!isSame(digestMd5Response(inputs, hashFunctions), directives.get('response') ?? '')) return undefined;
+    return { reply: Buffer.from(`rspauth=${digestMd5Response(inputs, hashFunctions, true)}`), user };
+  }
+}
+
+function isSame(expected: string, actual: string): boolean {
+  const [expectedBytes, actualBytes] = [Buffer.from(expected), Buffer.from(actual)];
+  return expectedBytes.length === actualBytes.length && timingSafeEqual(expectedBytes, actualBytes);
+}
+
+const ITERATIONS = 4096;
+const SALT_BYTES = 16;
+const scram = new Scram(hashFunctions);
+
+/** The keys of each user, computed at the first login. The same user always has the same salt, and so has an unknown one. */
+class ScramCredentials {
+  readonly #users: SaslUsers;
+  readonly #saltKey = randomBytes(32);
+  readonly #keys = new Map<string, { readonly password: string; readonly keys: ScramKeys }>();
+
+  constructor(users: SaslUsers) {
+    this.#users = users;
+  }
+
+  saltOf(user: string): Buffer {
+    return createHmac('sha256', this.#saltKey).update(user).digest().subarray(0, SALT_BYTES);
+  }
+
+  keysOf(user: string): ScramKeys | undefined {
+    const password = this.#users.passwordOf(user);
+    if (password === undefined) return undefined;
+    const known = this.#keys.get(user);
+    if (known?.password === password) return known.keys;
+    const keys = scram.keysOf(password, this.saltOf(user), ITERATIONS);
+    this.#keys.set(user, { password, keys });
+    return keys;
+  }
+}
+
+/** The server's side of SCRAM-SHA-256. */
+class ScramExchange implements SaslExchange {
+  readonly tokenBytesMax = PASSWORD_TOKEN_BYTES_MAX;
+  readonly #credentials: ScramCredentials;
+  #firstMessages = '';
+  #nonce = '';
+  claimedUser: string | undefined;
+
+  constructor(credentials: ScramCredentials) {
+    this.#credentials = credentials;
+  }
+
+  /** Whether the first token of a client begins SCRAM. */
+  static recognizes(token: Buffer): boolean {
+    return /^[ny],/u.test(token.toString('latin1', 0, 2));
+  }
+
+  take(token: Buffer): SaslStep | undefined {
+    const message = token.toString('utf8');
+    return this.claimedUser === undefined ? this.#challenge(message) : this.#verify(message, this.claimedUser);
+  }
+
+  #challenge(message: string): SaslStep | undefined {
+    const bare = /^[ny],,(.*)$/su.exec(message)?.[1];
+    const attributes = parseScram(bare ?? '');
+    const [name, clientNonce] = [attributes.get('n'), attributes.get('r')];
+    if (bare === undefined || !name || !clientNonce || attributes.has('m')) return undefined;
+    this.claimedUser = unescapeScramName(name);
+    this.#nonce = clientNonce + randomBytes(18).toString('base64');
+    const salt = this.#credentials.saltOf(this.claimedUser).toString('base64');
+    const challenge = `r=${this.#nonce},s=${salt},i=${String(ITERATIONS)}`;
+    this.#firstMessages = `${bare},${challenge}`;
+    return { reply: Buffer.from(challenge) };
+  }
+
+  #verify(message: string, user: string): SaslStep | undefined {
+    const attributes = parseScram(message);
+    const header = Buffer.from(attributes.get('c') ?? '', 'base64').toString('latin1');
+    const keys = this.#credentials.keysOf(user);
+    if (keys === undefined || attributes.get('r') !== this.#nonce) return undefined;
+    if (header !== SCRAM_HEADER && header !== 'y,,') return undefined;
+    const authMessage = `${this.#firstMessages},${message.replace(/,p=[^,]*$/u, '')}`;
+    if (!scram.isProof(keys, authMessage, Buffer.from(attributes.get('p') ?? '', 'base64'))) return undefined;
+    return { reply: Buffer.from(`v=${scram.serverSignature(keys, authMessage)}`), user };
+  }
 }

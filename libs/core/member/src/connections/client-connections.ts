@@ -1,9 +1,8 @@
 import type { Tree } from '@corral/znode';
-import type { ClientRequests } from '../requests/client-requests.js';
-import { Connection } from './connection.js';
-import { rejectClient } from './reject-client.js';
 import type { ClientChannel, ClientHandler } from '../ports.js';
+import type { ClientRequests } from '../requests/client-requests.js';
 import type { Sessions } from '../sessions/sessions.js';
+import { Connection } from './connection.js';
 
 /** Handles requests and sessions as long as the member keeps its role. */
 export interface ClientService {
@@ -122,4 +121,24 @@ export class ClientConnections {
     for (const connection of [...this.connections]) this.close(connection);
     this.#in.flushConnections();
   }
+}
+
+/**
+ * Handles a connection while no clients are served. It is closed at its first request, so that the client tries another member. It stays open until
+ * then, as in Apache ZooKeeper, because it may carry a four-letter word.
+ */
+function rejectClient(channel: ClientChannel, flushConnections: () => void): ClientHandler {
+  const ignore = (): undefined => undefined;
+  return {
+    onFrame: () => {
+      channel.close();
+    },
+    onTurnEnd: flushConnections,
+    onEnded: () => {
+      channel.close();
+      flushConnections();
+    },
+    onDrained: ignore,
+    onClosed: ignore,
+  };
 }

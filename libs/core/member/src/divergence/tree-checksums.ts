@@ -1,4 +1,5 @@
 import type { Zxid } from '@corral/primitives';
+import type { TreeDigestMessage } from '@corral/zab';
 
 /** One znode, as two members compare it. */
 export interface ZnodeChecksum {
@@ -25,4 +26,32 @@ export interface TreeChecks {
   readonly open: () => TreeChecksums;
   /** A quorum has equal trees, and this member has another one. It must stop serving, and replace its data. */
   readonly contradicted?: (problem: string) => void;
+}
+
+/** In place of a bucket: the leader's sums of all buckets. */
+export const ALL_BUCKETS = -1;
+/** A learner's sums of all buckets. Requires `Features.treeVerdict`. */
+export const REPORT = -2;
+/** From the leader: the members of the quorum that contradicts this learner. Requires `Features.treeVerdict`. */
+export const VERDICT = -3;
+
+export function messageOf(zxid: Zxid, bucket: number, content: unknown): TreeDigestMessage {
+  return { kind: 'tree-digest', zxid, bucket, content: Buffer.from(JSON.stringify(content)) };
+}
+
+/** What a leader sends is a list. Another message is ignored, so that a faulty leader stops no learner. */
+export function isList(message: TreeDigestMessage): boolean {
+  try {
+    return Array.isArray(contentOf(message));
+  } catch {
+    return false;
+  }
+}
+
+export function textOf({ content }: TreeDigestMessage): string {
+  return Buffer.from(content).toString();
+}
+
+export function contentOf<T>(message: TreeDigestMessage): T {
+  return JSON.parse(textOf(message)) as T;
 }

@@ -1,10 +1,9 @@
-import { formatZxid, type Logger, type ServerId, type Zxid } from '@corral/primitives';
 import type { TransactionHeader } from '@corral/model';
+import { formatZxid, type Logger, type ServerId, type Zxid } from '@corral/primitives';
 import type { QuorumMessage, TreeDigestMessage } from '@corral/zab';
 import type { TreeStore } from '@corral/znode';
 import type { Metrics } from '../status/status.js';
-import { ALL_BUCKETS, contentOf, isList, messageOf, REPORT, VERDICT } from './digest-messages.js';
-import type { TreeChecksums } from './tree-checksums.js';
+import { ALL_BUCKETS, contentOf, isList, messageOf, REPORT, type TreeChecksums, VERDICT } from './tree-checksums.js';
 import type { TreeVerdicts } from './tree-verdicts.js';
 
 /** Znodes are summed up in so many groups, by the hashes of their paths. A difference is then looked for in one group. */

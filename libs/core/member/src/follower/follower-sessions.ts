@@ -1,13 +1,12 @@
-import type { SessionId } from '@corral/primitives';
 import { ErrorCode, OpCode } from '@corral/model';
+import type { SessionId } from '@corral/primitives';
 import type { QuorumMessage, SessionTouch } from '@corral/zab';
 import type { Session, SessionTracker } from '@corral/znode';
-import { internalRequest, type PendingRequest, type WriteForwarder } from '../requests/pending-request.js';
 import type { Connection } from '../connections/connection.js';
-import { SessionConnections } from '../sessions/session-connections.js';
 import type { Clock, SessionPasswords } from '../ports.js';
+import { internalRequest, type PendingRequest, type WriteForwarder } from '../requests/pending-request.js';
 import type { SessionIds } from '../sessions/session-ids.js';
-import type { SessionClaim, Sessions } from '../sessions/sessions.js';
+import { type SessionClaim, SessionConnections, type Sessions } from '../sessions/sessions.js';
 
 export interface FollowerSessionsInputs {
   /** All sessions of the ensemble, from applied transactions. Only the leader expires them. */

@@ -1,10 +1,10 @@
-import { beforeEach, describe, expect, it } from '@jest/globals';
 import { type Change, ErrorCode, OpCode, type Transaction } from '@corral/model';
 import type { SessionId, Zxid } from '@corral/primitives';
 import type { RequestMessage } from '@corral/zab';
-import type { PendingRequest } from '../requests/pending-request.js';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { Connection } from '../connections/connection.js';
-import { ForwardQueue } from './forward-queue.js';
+import type { PendingRequest } from '../requests/pending-request.js';
+import { ForwardQueue } from './follower-service.js';
 
 const SESSION = 7n as SessionId;
 const connectionOf = (sessionId: SessionId): Connection => ({ sessionId, identities: [] }) as unknown as Connection;

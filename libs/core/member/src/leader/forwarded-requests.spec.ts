@@ -1,12 +1,12 @@
-import { beforeEach, describe, expect, it } from '@jest/globals';
 import { type Change, ErrorCode, OpCode } from '@corral/model';
 import type { ServerId, SessionId, Zxid } from '@corral/primitives';
 import type { LinkId, QuorumMessage, RequestMessage } from '@corral/zab';
 import { type PrepareContext, SessionTracker } from '@corral/znode';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { WriteDecider } from '../requests/write-decider.js';
 import type { GlobalSessions } from '../sessions/global-sessions.js';
 import type { LeaderCommit } from './leader-commit.js';
-import { ForwardedRequests } from './forwarded-requests.js';
+import { ForwardedRequests } from './leader-service.js';
 
 const SESSION = 7n as SessionId;
 const [LINK, OTHER_LINK] = [1 as LinkId, 2 as LinkId];

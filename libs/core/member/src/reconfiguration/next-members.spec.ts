@@ -1,6 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
 import { parseEnsemble, type ReconfigRequest } from '@corral/model';
-import { nextMembers } from './next-members.js';
+import { describe, expect, it } from '@jest/globals';
+import { nextMembers } from './ensemble-changes.js';
 
 const line = (id: number, role = 'participant'): string => `server.${id}=h${id}:2888:3888:${role};2181`;
 const ensemble = parseEnsemble([line(1), line(2), line(3, 'observer'), 'version=100000000'].join('\n'))!;

@@ -1,9 +1,7 @@
 import { formatZxid, type Logger, type SessionId, type Zxid } from '@corral/primitives';
 import type { DeliverEffect, ReplicaState, SessionTouch } from '@corral/zab';
 import type { ClientConnections } from '../connections/client-connections.js';
-import { LeadershipTransfer } from '../leadership-transfer/leadership-transfer.js';
-import { moveClients } from '../leadership-transfer/move-clients.js';
-import { DeferredRequests } from '../leader/deferred-requests.js';
+import { LeadershipTransfer, moveClients } from '../leadership-transfer/leadership-transfer.js';
 import type { Applier } from './applier.js';
 import { type ServiceKind, serviceKindOf } from './create-service.js';
 import { type EnsembleOptions, NOT_STARTED } from './options.js';
@@ -140,5 +138,25 @@ export class CurrentService {
     this.#in.clients.closeAll();
     this.#service = undefined;
     this.#transfer.end();
+  }
+}
+
+/**
+ * Defers the requests of learners until a new leader has applied all committed transactions and begins to serve. The learners' own limits
+ * on outstanding requests bound this queue.
+ */
+class DeferredRequests {
+  #effects: DeliverEffect[] = [];
+
+  keep(effect: DeliverEffect): void {
+    this.#effects.push(effect);
+  }
+
+  passTo(service: Service): void {
+    for (const effect of this.#effects.splice(0)) service.deliver(effect);
+  }
+
+  clear(): void {
+    this.#effects = [];
   }
 }

@@ -1,27 +1,27 @@
-import { type QuorumMessage, Replica, type ReplicaState } from '@corral/zab';
+import type { Logger, ServerId } from '@corral/primitives';
+import { type Notification, type QuorumMessage, Replica, type ReplicaState } from '@corral/zab';
 import { SessionTracker, type Tree } from '@corral/znode';
 import { ClientConnections } from '../connections/client-connections.js';
 import type { Connection } from '../connections/connection.js';
 import { checkHistory } from '../history-gap.js';
 import type { ClientChannel, ClientHandler } from '../ports.js';
+import { EnsembleMembers } from '../reconfiguration/ensemble-members.js';
+import { WatchEvents } from '../requests/watch-events.js';
+import { SessionKeys } from '../sessions/passwords/session-keys.js';
+import { ensembleReport } from '../status/ensemble-report.js';
 import { MemberStatistics } from '../status/statistics.js';
 import type { StatusReport } from '../status/status-report.js';
 import type { StatusSource } from '../status/status.js';
-import { WatchEvents } from '../requests/watch-events.js';
-import { SessionKeys } from '../sessions/passwords/session-keys.js';
 import { Applier } from './applier.js';
-import { ensembleReport } from '../status/ensemble-report.js';
+import { createService, type ServiceKind } from './create-service.js';
+import { CurrentService } from './current-service.js';
 import { DEFAULT_ENSEMBLE_LIMITS } from './limits.js';
-import { HangingDisk } from './hanging-disk.js';
 import { MemberHistory } from './member-history.js';
 import { openTree } from './open-tree.js';
 import { type EnsembleOptions, type EnsemblePorts, NOT_STARTED } from './options.js';
-import { EnsembleMembers } from '../reconfiguration/ensemble-members.js';
-import { PeerInputs } from './peer-inputs.js';
+import type { PeerLink, PeerLinkHandler } from './ports.js';
 import { ReplicaDriver } from './replica-driver.js';
 import type { Service } from './service.js';
-import { createService, type ServiceKind } from './create-service.js';
-import { CurrentService } from './current-service.js';
 import { TreeFlushes } from './tree-flushes.js';
 
 /**
@@ -308,5 +308,76 @@ export class EnsembleMember {
     this.#driver.close();
     await this.#driver.idle();
     if (this.#failure === undefined) this.#flushes.flush();
+  }
+}
+
+/** Waits of this length add up while they follow each other, because a throttled disk delays changes much as one that hangs does. */
+const SLOW_SYNC_MS = 1000;
+
+/**
+ * A member applies a transaction only when its own disk has it, so behind a disk that hangs it would show old state for ever. Its clients
+ * are better off at another member then. If all disks stall, nothing is committed, and the clients keep their connections and sessions.
+ */
+export class HangingDisk {
+  #durableZxid = 0;
+  #waitedTicks = 0;
+  #waitingSinceMs = 0;
+
+  constructor(
+    private readonly ticksMax: number,
+    private readonly logger: Logger,
+    private readonly onHang: () => void,
+  ) {}
+
+  get isHanging(): boolean {
+    return this.#waitedTicks >= this.ticksMax;
+  }
+
+  /** `durableZxid` is the newest committed transaction that this member's disk has. A quick sync ends the hang, and so does catching up. */
+  tick(committedZxid: number, durableZxid: number, nowMs: number): void {
+    const wasHanging = this.isHanging;
+    const [isBehind, hasSynced] = [committedZxid > durableZxid, durableZxid !== this.#durableZxid];
+    const wasQuick = hasSynced && nowMs - this.#waitingSinceMs < SLOW_SYNC_MS;
+    if (wasQuick || (wasHanging && !isBehind)) this.#waitedTicks = 0;
+    else if (isBehind) this.#waitedTicks += 1;
+    if (hasSynced || !isBehind) this.#waitingSinceMs = nowMs;
+    this.#durableZxid = durableZxid;
+    if (this.isHanging === wasHanging) return;
+    if (wasHanging) return this.logger('info', 'serving clients again, because the log has been synced');
+    this.logger('error', 'refusing clients, because slow syncs of the log have outlasted syncLimit; check the disk');
+    this.onHang();
+  }
+}
+
+/** Receives events of the connections between members; `libs/core/net` calls it. */
+class PeerInputs {
+  readonly #driver: ReplicaDriver;
+
+  constructor(driver: ReplicaDriver) {
+    this.#driver = driver;
+  }
+
+  /** The election connection to this member is open. */
+  connected(peer: ServerId): void {
+    this.#driver.input((replica) => {
+      replica.peerConnected(peer);
+    });
+  }
+
+  disconnected(peer: ServerId): void {
+    this.#driver.input((replica) => {
+      replica.peerDisconnected(peer);
+    });
+  }
+
+  notification(from: ServerId, notification: Notification): void {
+    this.#driver.input((replica) => {
+      replica.receiveNotification(from, notification);
+    });
+  }
+
+  /** A learner has connected to the quorum port. */
+  accept(open: (handler: PeerLinkHandler) => PeerLink): void {
+    this.#driver.accept(open);
   }
 }

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { HangingDisk } from './hanging-disk.js';
+import { HangingDisk } from './ensemble-member.js';
 
 /** The others commit in every tick of 100 ms, and this disk's syncs take these times in turn. Returns whether it refuses after each. */
 function refusals(syncsMs: readonly number[]): boolean[] {

@@ -1,6 +1,7 @@
-import type { Zxid } from '@corral/primitives';
-import { compareTrees } from '../divergence/compare-trees.js';
-import type { TreeComparison } from '../divergence/tree-comparison.js';
+import type { ServerId, Zxid } from '@corral/primitives';
+import { Features } from '@corral/zab';
+import { TreeComparison } from '../divergence/tree-comparison.js';
+import { TreeVerdicts } from '../divergence/tree-verdicts.js';
 import type { MemberOptions } from '../options.js';
 import type { OpenLink } from './open-link.js';
 import type { EnsemblePorts } from './options.js';
@@ -65,4 +66,47 @@ export class TreeFlushes {
     this.#ports.metrics?.treeFlushed(durationMs, records);
     this.comparison?.treeFlushed();
   }
+}
+
+/** The comparison of this member's tree with those of the others; undefined if the member has nothing to compare by. */
+function compareTrees(
+  serverId: ServerId,
+  { clock, logger, metrics, storage, treeChecks }: EnsemblePorts,
+  driver: () => Pick<ReplicaDriver, 'links' | 'replica'>,
+): TreeComparison<OpenLink> | undefined {
+  if (treeChecks === undefined) return undefined;
+  const learners = (): OpenLink[] => driver().links.learners().filter(comparesTrees);
+  const verdicts = new TreeVerdicts({
+    serverId,
+    isQuorum: (has) => driver().replica.configuration.committed.quorums.isQuorum(has),
+    reportToLeader: (message) => {
+      const { links } = driver();
+      if (((links.leader?.leaderFeatures ?? 0) & Features.treeVerdict) !== 0) links.sendToLeader(message);
+    },
+    sendToLearner: (to, message) => {
+      for (const link of learners()) if (link.serverId === to) driver().links.sendTo(link.id, message);
+    },
+    contradicted: (problem) => treeChecks.contradicted?.(problem),
+    logger,
+  });
+  return new TreeComparison<OpenLink>({
+    intervalMs: treeChecks.intervalMs,
+    openChecksums: treeChecks.open,
+    store: () => storage.store,
+    monotonicMs: () => clock.monotonicMs(),
+    learners,
+    send: (link, message) => {
+      driver().links.sendTo(link.id, message);
+    },
+    sendToLeader: (message) => {
+      driver().links.sendToLeader(message);
+    },
+    verdicts,
+    logger,
+    metrics,
+  });
+}
+
+function comparesTrees({ info, isSynced }: OpenLink): boolean {
+  return isSynced && ((info?.learner?.features ?? 0) & Features.treeDigest) !== 0;
 }

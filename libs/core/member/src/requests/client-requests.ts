@@ -3,18 +3,16 @@ import { ProtocolViolationError, RecordReader, RecordWriter } from '@corral/wire
 import type { ChangeResult } from '@corral/znode';
 import { auditLogin, auditWrite } from '../audit/audit-requests.js';
 import { Authentication } from '../authentication/authentication.js';
-import type { Connection, Frame } from '../connections/connection.js';
 import { ConnectRequests } from '../connections/connect-request.js';
-import { Admission } from './admission.js';
-import { Allowances, setsWatch } from './allowances.js';
-import { Backpressure } from './backpressure.js';
+import type { Connection, Frame } from '../connections/connection.js';
+import { Admission, Allowances, Backpressure, setsWatch } from './admission.js';
 import type { PendingRequest } from './pending-request.js';
 import { ReadRequests } from './read-requests.js';
 import { REPLY_ZXID_OFFSET, writeEmptyReply } from './replies.js';
 import type { RequestContext } from './request-context.js';
-import { isWrite } from './write-decider.js';
 import { SessionRequests } from './session-requests.js';
 import { Turn } from './turn.js';
+import { isWrite } from './write-decider.js';
 import { WriteRequests } from './write-requests.js';
 
 const REQUEST_HEADER_SIZE_BYTES = 8;

@@ -1,6 +1,12 @@
 import { childPath, ErrorCode, OpCode, Perms } from '@corral/model';
-import type { RecordReader, RecordWriter } from '@corral/wire';
-import { asksForChildrenStats, readMultiReadRequest, writeMultiEnd, writeMultiHeader } from '@corral/wire';
+import {
+  asksForChildrenStats,
+  readMultiReadRequest,
+  type RecordReader,
+  type RecordWriter,
+  writeMultiEnd,
+  writeMultiHeader,
+} from '@corral/wire';
 import {
   type DeliverEvent,
   hasOpenAcl,
@@ -11,8 +17,7 @@ import {
   type ZnodeRecord,
 } from '@corral/znode';
 import { auditOperation } from '../audit/audit-requests.js';
-import type { AuditTrail } from '../audit/audit-trail.js';
-import { operationName } from '../audit/audited-operations.js';
+import { type AuditTrail, operationName } from '../audit/audited-operations.js';
 import type { Connection } from '../connections/connection.js';
 import { writeDataAndStat, writeStatOf } from './replies.js';
 

@@ -1,17 +1,17 @@
 import { ErrorCode, OpCode } from '@corral/model';
 import { MalformedRecordError, type RecordReader } from '@corral/wire';
-import { auditRead } from '../audit/audit-requests.js';
-import type { AuditTrail } from '../audit/audit-trail.js';
 import { SessionAdministration } from '../administration/session-administration.js';
+import { auditRead } from '../audit/audit-requests.js';
+import type { AuditTrail } from '../audit/audited-operations.js';
 import { BackupReads } from '../backup/backup-reads.js';
-import { UsageReads } from '../usage/usage-reads.js';
 import type { Connection } from '../connections/connection.js';
+import { Surveys } from '../surveys/surveys.js';
+import { UsageReads } from '../usage/usage-reads.js';
+import type { ReadContext } from './read-handlers.js';
+import { type Read, readTable } from './read-table.js';
 import { beginReply, writeEmptyReply } from './replies.js';
 import type { RequestContext } from './request-context.js';
-import { type Read, readTable } from './read-table.js';
-import type { ReadContext } from './read-handlers.js';
 import type { Turn } from './turn.js';
-import { Surveys } from '../surveys/surveys.js';
 
 /** The xid that ZooKeeper answers every ping with. */
 const PING_XID = -2;

@@ -1,6 +1,6 @@
 import type { Logger } from '@corral/primitives';
 import type { Tree } from '@corral/znode';
-import type { AuditTrail } from '../audit/audit-trail.js';
+import type { AuditTrail } from '../audit/audited-operations.js';
 import type { BackupSource } from '../backup/backup-source.js';
 import type { Connection } from '../connections/connection.js';
 import type { MemberOptions } from '../options.js';

@@ -1,6 +1,6 @@
 import type { RecordReader } from '@corral/wire';
-import { addSample } from '../usage/add-sample.js';
 import type { Connection, Frame } from '../connections/connection.js';
+import { addSample } from '../usage/request-samples.js';
 import type { PendingRequest } from './pending-request.js';
 import type { RequestContext } from './request-context.js';
 

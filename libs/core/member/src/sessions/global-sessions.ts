@@ -9,18 +9,17 @@
  * `libs/core/client/src/session/`.
  */
 
-import { formatSessionId, type Logger, type SessionId } from '@corral/primitives';
 import { OpCode } from '@corral/model';
+import { formatSessionId, type Logger, type SessionId } from '@corral/primitives';
 import type { SessionTouch } from '@corral/zab';
 import type { Session, SessionTracker, Tree } from '@corral/znode';
+import type { Connection } from '../connections/connection.js';
+import type { Clock, SessionPasswords } from '../ports.js';
 import { internalRequest, type PendingRequest } from '../requests/pending-request.js';
 import type { WriteDecider } from '../requests/write-decider.js';
-import type { Connection } from '../connections/connection.js';
-import { SessionConnections } from './session-connections.js';
-import type { Clock, SessionPasswords } from '../ports.js';
-import type { SessionIds } from './session-ids.js';
-import type { SessionClaim, Sessions } from './sessions.js';
 import type { MemberStatistics } from '../status/statistics.js';
+import type { SessionIds } from './session-ids.js';
+import { type SessionClaim, SessionConnections, type Sessions } from './sessions.js';
 
 export interface GlobalSessionsInputs {
   readonly tree: Tree<Connection>;

@@ -1,6 +1,6 @@
-import { expect, it } from '@jest/globals';
 import type { SnapshotZnodeView } from '@corral/wire';
-import { FamilyCount } from './family-count.js';
+import { expect, it } from '@jest/globals';
+import { FamilyCount } from './usage-reads.js';
 
 it('finds the znodes with the most children, and those with the most bytes in them', () => {
   const count = new FamilyCount();

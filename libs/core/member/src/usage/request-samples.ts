@@ -1,6 +1,12 @@
-import { sequentialPathFault } from '@corral/model';
-import type { ReadHotPathsResponse } from '@corral/wire';
-import { addCounts, type CountsByPath, hottest, type RequestCounts } from './hottest.js';
+import { OpCode, parentPath, ROOT_PATH, sequentialPathFault } from '@corral/model';
+import {
+  type HotPath,
+  MalformedRecordError,
+  type ReadHotPathsResponse,
+  readMultiReadRequest,
+  readMultiRequest,
+  type RecordReader,
+} from '@corral/wire';
 
 /** A report covers the last whole period and the one under way. */
 const PERIOD_MS = 5_000;
@@ -79,3 +85,84 @@ export class RequestSamples {
 }
 
 const ancestorOf = (path: string): string => path.split('/', DEPTH_MAX + 1).join('/');
+
+/** Requests for one path. */
+interface RequestCounts {
+  readonly reads: number;
+  readonly writes: number;
+}
+
+/** Requests by path. */
+type CountsByPath = Map<string, RequestCounts>;
+
+/** Adds requests to those of a path. */
+function addCounts(counts: CountsByPath, path: string, { reads, writes }: RequestCounts): void {
+  const before = counts.get(path);
+  counts.set(path, { reads: reads + (before?.reads ?? 0), writes: writes + (before?.writes ?? 0) });
+}
+
+/**
+ * No more than `limit` paths, the hottest first. A path with too few requests to be named counts for the subtree that it is in: ten thousand instances with a
+ * request each show as requests below their service.
+ */
+function hottest(counts: CountsByPath, limit: number): HotPath[] {
+  const total = Array.from(counts.values(), sumOf).reduce((sum, count) => sum + count, 0);
+  const isNamed = (requests: RequestCounts): boolean => counts.size <= limit || sumOf(requests) * limit >= total;
+  const found: HotPath[] = [];
+  /** What is left of each subtree, by the depth of its root. */
+  const levels: CountsByPath[] = [];
+  const leave = (path: string, requests: RequestCounts): void => {
+    addCounts((levels[depthOf(path)] ??= new Map()), path, requests);
+  };
+  for (const [path, requests] of counts) {
+    if (path === ROOT_PATH || isNamed(requests)) found.push({ path, isSubtree: false, ...requests });
+    else leave(parentPath(path), requests);
+  }
+  for (let depth = levels.length - 1; depth >= 0; depth -= 1) {
+    for (const [path, requests] of levels[depth] ?? []) {
+      if (depth === 0 || isNamed(requests)) found.push({ path, isSubtree: true, ...requests });
+      else leave(parentPath(path), requests);
+    }
+  }
+  return found.sort((a, b) => sumOf(b) - sumOf(a)).slice(0, Math.max(0, limit));
+}
+
+const sumOf = ({ reads, writes }: RequestCounts): number => reads + writes;
+
+const depthOf = (path: string): number => (path === ROOT_PATH ? 0 : path.split('/').length - 1);
+
+/** Requests for one znode. They begin with its path. */
+const KINDS: Readonly<Record<number, 'reads' | 'writes'>> = {
+  [OpCode.exists]: 'reads',
+  [OpCode.getData]: 'reads',
+  [OpCode.getAcl]: 'reads',
+  [OpCode.getChildren]: 'reads',
+  [OpCode.getChildren2]: 'reads',
+  [OpCode.getAllChildrenNumber]: 'reads',
+  [OpCode.create]: 'writes',
+  [OpCode.create2]: 'writes',
+  [OpCode.createContainer]: 'writes',
+  [OpCode.createTtl]: 'writes',
+  [OpCode.delete]: 'writes',
+  [OpCode.setData]: 'writes',
+  [OpCode.setAcl]: 'writes',
+  [OpCode.multi]: 'writes',
+};
+
+/** Adds the request whose body the reader stands at. The reader stays where it is. */
+export function addSample(samples: RequestSamples, type: number, reader: RecordReader, nowMs: number): void {
+  const at = reader.offset;
+  samples.add(pathsOf(type, reader), KINDS[type] ?? 'reads', nowMs);
+  reader.offset = at;
+}
+
+function pathsOf(type: number, reader: RecordReader): string[] {
+  try {
+    if (type === OpCode.multi) return readMultiRequest(reader).map(({ path }) => path ?? '');
+    if (type === OpCode.multiRead) return readMultiReadRequest(reader).map(({ path }) => path ?? '');
+    return KINDS[type] === undefined ? [] : [reader.readString() ?? ''];
+  } catch (error) {
+    if (error instanceof MalformedRecordError) return [];
+    throw error;
+  }
+}

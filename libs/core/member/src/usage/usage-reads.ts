@@ -3,14 +3,16 @@ import {
   readReadFamiliesRequest,
   readReadHotPathsRequest,
   SnapshotDecoder,
+  type SnapshotVisitor,
+  type SnapshotZnodeView,
   writeReadFamiliesResponse,
   writeReadHotPathsResponse,
+  type ZnodeFamily,
 } from '@corral/wire';
 import { isAdmin } from '../administration/is-admin.js';
+import { ClientSnapshots } from '../backup/backup-reads.js';
 import type { BackupSnapshot, BackupSource } from '../backup/backup-source.js';
-import { ClientSnapshots } from '../backup/client-snapshots.js';
 import type { ReadHandler } from '../requests/read-handlers.js';
-import { FamilyCount } from './family-count.js';
 import type { RequestSamples } from './request-samples.js';
 
 const PATHS_MAX = 1_000;
@@ -75,4 +77,80 @@ function readingOf(source: BackupSource): Reading {
   const count = new FamilyCount();
   const decoder = new SnapshotDecoder('stream', count, { maxRecordBytes: RECORD_BYTES_MAX });
   return { snapshot, pieces: snapshot.pieces('stream')[Symbol.iterator](), decoder, count };
+}
+
+const SLASH = 0x2f;
+/** So many of those with the most children, and as many of those with the most bytes. */
+const LARGEST_MAX = 50;
+
+/** Counts the children of each znode in a snapshot, where siblings stand side by side, and keeps the largest families only. */
+export class FamilyCount implements SnapshotVisitor {
+  znodes = 0;
+  readonly #byChildren = new Largest(({ children }) => children);
+  readonly #byBytes = new Largest(({ bytes }) => bytes);
+  #parent = Buffer.alloc(0);
+  #children = 0;
+  #bytes = 0;
+
+  session(): void {
+    // Sessions are no znodes.
+  }
+
+  acl(): void {
+    // The same for most znodes.
+  }
+
+  znode({ buffer, dataLength, pathEnd, pathStart }: SnapshotZnodeView): void {
+    this.znodes += 1;
+    // The root has no parent.
+    if (pathEnd === pathStart) return;
+    const parentEnd = buffer.lastIndexOf(SLASH, pathEnd - 1);
+    if (this.#children === 0 || this.#parent.compare(buffer, pathStart, parentEnd) !== 0) {
+      this.#endFamily();
+      this.#parent = Buffer.from(buffer.subarray(pathStart, parentEnd));
+    }
+    this.#children += 1;
+    this.#bytes += Math.max(0, dataLength);
+  }
+
+  #endFamily(): void {
+    if (this.#children > 0) {
+      const family = { path: this.#parent.toString() || '/', children: this.#children, bytes: this.#bytes };
+      this.#byChildren.add(family);
+      this.#byBytes.add(family);
+    }
+    this.#children = 0;
+    this.#bytes = 0;
+  }
+
+  /** The largest families, once all znodes were seen. */
+  end(): ZnodeFamily[] {
+    this.#endFamily();
+    return [...new Set([...this.#byChildren.take(), ...this.#byBytes.take()])];
+  }
+}
+
+/** The largest of any number of families. */
+class Largest {
+  readonly #sizeOf: (family: ZnodeFamily) => number;
+  #found: ZnodeFamily[] = [];
+  /** Families below this are not among the largest. */
+  #sizeMin = 0;
+
+  constructor(sizeOf: (family: ZnodeFamily) => number) {
+    this.#sizeOf = sizeOf;
+  }
+
+  add(family: ZnodeFamily): void {
+    if (this.#sizeOf(family) < this.#sizeMin) return;
+    this.#found.push(family);
+    if (this.#found.length < 4 * LARGEST_MAX) return;
+    this.#found = this.take();
+    this.#sizeMin = this.#sizeOf(this.#found.at(-1)!);
+  }
+
+  /** The largest first. */
+  take(): ZnodeFamily[] {
+    return this.#found.sort((a, b) => this.#sizeOf(b) - this.#sizeOf(a)).slice(0, LARGEST_MAX);
+  }
 }

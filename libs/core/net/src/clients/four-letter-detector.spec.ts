@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { FourLetterDetector } from './four-letter-detector.js';
+import { FourLetterDetector } from './client-connection.js';
 
 describe('the first four bytes of a connection', () => {
   it.each([

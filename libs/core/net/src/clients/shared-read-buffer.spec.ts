@@ -1,7 +1,7 @@
+import { describe, expect, it } from '@jest/globals';
 import type { Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
-import { describe, expect, it } from '@jest/globals';
-import { readIntoShared } from './shared-read-buffer.js';
+import { readIntoShared } from './client-connection.js';
 
 describe('a socket of a Node that keeps its handles elsewhere', () => {
   it('goes on and reads into buffers of its own', () => {

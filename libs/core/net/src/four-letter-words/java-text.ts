@@ -1,4 +1,5 @@
 /** Numbers and times as ZooKeeper prints them, so that programs that parse its answers parse these. */
+import type { ServerFigures } from './report-source.js';
 
 const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
@@ -25,4 +26,9 @@ export function dateText(atMs: number): string {
 /** A 32-bit number in hexadecimal, negative ones as their two's complement. */
 export function hex32(value: number): string {
   return (value >>> 0).toString(16);
+}
+
+/** How many znodes ZooKeeper would say there are: it counts the root twice, and scripts compare the number between servers. */
+export function zookeeperNodeCount({ znodeCount }: Pick<ServerFigures, 'znodeCount'>): number {
+  return znodeCount + 1;
 }

@@ -1,6 +1,5 @@
 import type { WordContext } from './four-letter-word.js';
-import { decimal, whole } from './java-text.js';
-import { zookeeperNodeCount } from './node-count.js';
+import { decimal, whole, zookeeperNodeCount } from './java-text.js';
 import type { ActivityFigures, DurationFigures, ServerFigures } from './report-source.js';
 
 /**

@@ -2,7 +2,7 @@ import { afterEach, expect, it, jest } from '@jest/globals';
 import dns from 'node:dns';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, Socket } from 'node:net';
-import { sendFourLetterWord } from './send-four-letter-word.js';
+import { sendFourLetterWord } from './index.js';
 
 afterEach(() => void jest.restoreAllMocks());
 

@@ -1,6 +1,4 @@
-import type { Socket } from 'node:net';
 import type { ServerId } from '@corral/primitives';
-import type { ElectionHello, Notification } from '@corral/zab';
 import {
   FrameLengthError,
   FrameSplitter,
@@ -13,9 +11,10 @@ import {
   writeElectionHello,
   writeNotification,
 } from '@corral/wire';
+import type { ElectionHello, Notification } from '@corral/zab';
+import type { Socket } from 'node:net';
 import { plainAddress } from './peer-endpoint.js';
 import type { PeerLimits } from './peer-limits.js';
-import { Silence } from './silence.js';
 
 /** The longest hello of ZooKeeper is shorter. */
 const HELLO_BYTES_MAX = 4096;
@@ -131,5 +130,31 @@ export class ElectionLink {
   destroy(): void {
     this.wasClosedHere = true;
     this.#socket.destroy();
+  }
+}
+
+/** A candidate repeats its vote at least every 2 s. After a longer pause, the next vote belongs to another election. */
+const PAUSE_MS_MAX = 4_000;
+/** Three repeated votes, and more than any round trip. */
+const SILENCE_MS_MAX = 7_000;
+
+/**
+ * Notices an election connection that leads nowhere. The protocol has no pings, but a member answers the votes of a candidate, or sends its own.
+ * After a network partition, TCP takes minutes to resume such a connection or to give it up, and the candidate could not rejoin meanwhile.
+ */
+export class Silence {
+  #sinceMs = 0;
+  /** `-Infinity` if the peer was heard after the last vote. */
+  #askedAtMs = -Infinity;
+
+  /** A candidate sends its vote. @returns whether it has done so for too long without an answer */
+  asked(nowMs: number): boolean {
+    if (nowMs - this.#askedAtMs > PAUSE_MS_MAX) this.#sinceMs = nowMs;
+    this.#askedAtMs = nowMs;
+    return nowMs - this.#sinceMs >= SILENCE_MS_MAX;
+  }
+
+  heard(): void {
+    this.#askedAtMs = -Infinity;
   }
 }

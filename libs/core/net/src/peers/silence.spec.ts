@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { Silence } from './silence.js';
+import { Silence } from './election-link.js';
 
 it('gives a connection up when repeated votes get no answer', () => {
   const silence = new Silence();

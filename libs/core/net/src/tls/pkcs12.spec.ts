@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { readPkcs12, WrongPasswordError } from './pkcs12.js';
+import { readFileSync } from 'node:fs';
+import { readPkcs12, WrongPasswordError } from './store-file.js';
 
 const PASSWORD = 'pässwört-密码';
 

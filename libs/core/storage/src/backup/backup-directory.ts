@@ -1,13 +1,14 @@
-import { join } from 'node:path';
 import { type Logger, silentLogger, type Zxid } from '@corral/primitives';
-import { makeDirectory } from '../file-system.js';
-import { FileTransactionLog } from '../log/file-transaction-log.js';
+import { createWriteStream, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { makeDirectory, renameDurably, syncFileAside } from '../file-system.js';
 import { zxidOfPayload } from '../log/entry-format.js';
+import { FileTransactionLog } from '../log/file-transaction-log.js';
 import { listSegments } from '../log/segments.js';
 import { syncLog } from '../log/sync-log.js';
-import { listSnapshots } from '../zookeeper/snapshot-files.js';
+import { listSnapshots } from '../zookeeper/apache-files.js';
 import { entriesOf } from './backup-entries.js';
-import { writeBackupFile } from './write-backup-file.js';
 
 /** A transaction as in a log: with its header, and without checksum and length. */
 export interface LoggedTransaction {
@@ -72,4 +73,18 @@ export class BackupDirectory {
       log.close();
     }
   }
+}
+
+/** Writes a file that only its owner may read. It gets its name when it is complete and durable. */
+export async function writeBackupFile(path: string, chunks: AsyncIterable<Buffer>): Promise<void> {
+  const draft = `${path}.draft`;
+  rmSync(draft, { force: true });
+  try {
+    await pipeline(chunks, createWriteStream(draft, { flags: 'wx', mode: 0o600 }));
+    await syncFileAside(draft);
+  } catch (error) {
+    rmSync(draft, { force: true });
+    throw error;
+  }
+  renameDurably(draft, path);
 }

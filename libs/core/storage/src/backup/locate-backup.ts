@@ -1,8 +1,8 @@
+import { formatZxid, type Zxid } from '@corral/primitives';
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatZxid, type Zxid } from '@corral/primitives';
 import { listSegments, type Segment } from '../log/segments.js';
-import { listSnapshots, type SnapshotFile } from '../zookeeper/snapshot-files.js';
+import { listSnapshots, type SnapshotFile } from '../zookeeper/apache-files.js';
 import { checkBlocks } from './block-checksums.js';
 import { BackupDamagedError, BackupIncompleteError } from './errors.js';
 

@@ -6,7 +6,7 @@ import {
   writeSnapshotHeader,
   writeSnapshotSeal,
 } from '@corral/wire';
-import { adler32 } from '../log/adler32.js';
+import { adler32 } from '../log/entry-format.js';
 import { BlockChecksums } from './block-checksums.js';
 import { TreeDigest } from './tree-digest.js';
 

@@ -1,8 +1,7 @@
+import { EPOCH_MAX, epochOf, errorCodeOf, formatZxid, type Zxid } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { EPOCH_MAX, epochOf, errorCodeOf, formatZxid, type Zxid } from '@corral/primitives';
 import { makeDirectory, replaceFile } from '../file-system.js';
-import { EpochFilesError } from './errors.js';
 
 /** Apache's file names. */
 const ACCEPTED_FILE = 'acceptedEpoch';
@@ -120,4 +119,9 @@ function readEpoch(path: string): number | undefined {
 
 function writeEpoch(directory: string, name: string, epoch: number): void {
   replaceFile(join(directory, name), Buffer.from(String(epoch)));
+}
+
+/** The epoch files are unreadable, or contradict the log or each other. */
+export class EpochFilesError extends Error {
+  override readonly name = 'EpochFilesError';
 }

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { KeyRanges } from './key-ranges.js';
+import { KeyRanges } from './tree-verifier.js';
 
 const keyOf = (at: number): string => String.fromCharCode(0x41 + at);
 

@@ -1,3 +1,5 @@
+import { type Zxid, zxidOf } from '@corral/primitives';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import {
   existsSync,
   mkdirSync,
@@ -10,12 +12,9 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { type Zxid, zxidOf } from '@corral/primitives';
 import { EpochFiles } from '../epochs/epoch-files.js';
 import { TreeFileDamagedError } from '../lmdb/errors.js';
-import { checkTreeExists } from './missing-tree.js';
-import { type MemberFiles, Quarantine } from './quarantine.js';
+import { checkTreeExists, type MemberFiles, Quarantine } from './quarantine.js';
 
 let home: string;
 let files: MemberFiles;

@@ -3,13 +3,15 @@
  * crash finishes the move, and exists until the member has synchronized with a leader.
  */
 
-import { copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
 import type { Zxid } from '@corral/primitives';
 import type { LogEnd, LostData } from '@corral/zab';
+import { copyFileSync, existsSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { EPOCH_FILES, resetCurrentEpoch, storedCurrentEpoch } from '../epochs/epoch-files.js';
 import { makeDirectory, namesIn, renameDurably, replaceFile, syncDirectory } from '../file-system.js';
+import { TreeFileDamagedError } from '../lmdb/errors.js';
 import { FileTransactionLog } from '../log/file-transaction-log.js';
+import { listSegments } from '../log/segments.js';
 
 const MARKER_FILE = 'resynchronizing.json';
 const DIRECTORY_PREFIX = 'damaged-';
@@ -140,4 +142,20 @@ function lastLoggedZxid(directory: string): Zxid | undefined {
   } catch {
     return undefined;
   }
+}
+
+/**
+ * Tells a tree that was deleted or truncated to nothing from the first start, which creates one. Without `epochDirectory` the server is standalone.
+ * @throws TreeFileDamagedError if the other files show that there was a tree, and the log does not reach back to the first transaction.
+ */
+export function checkTreeExists({
+  epochDirectory,
+  logDirectory,
+  treeFile,
+}: Omit<MemberFiles, 'epochDirectory'> & Partial<MemberFiles>): void {
+  if ((statSync(treeFile, { throwIfNoEntry: false })?.size ?? 0) > 0 || existsSync(`${treeFile}.ready`)) return;
+  const hadTree =
+    (listSegments(logDirectory)[0]?.firstZxid ?? 0) > 1 ||
+    (epochDirectory !== undefined && storedCurrentEpoch(epochDirectory) > 0);
+  if (hadTree) throw new TreeFileDamagedError(treeFile, 'is missing or empty');
 }

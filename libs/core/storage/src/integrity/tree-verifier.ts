@@ -1,10 +1,8 @@
-import type { ReadTransactions } from '../lmdb/read-transactions.js';
 import { TreeFileDamagedError, TreeStoreFormatError } from '../lmdb/errors.js';
+import type { ReadTransactions } from '../lmdb/read-transactions.js';
 import { FORMAT, parseState } from '../lmdb/stored-state.js';
 import { KEY_BYTES_MAX, type KeyRange, writeTreeKey } from '../lmdb/tree-key.js';
-import { type Catalog, readCatalog, readMeta } from './catalog.js';
-import { END_OF_KEYS, KeyRanges } from './key-ranges.js';
-import { type Damaged, PageFile } from './page-file.js';
+import { type Damaged, DATABASE_BYTES, type DatabaseRoot, PageFile, readDatabaseRoot } from './page-file.js';
 import { CHECKSUM_BYTES, isIntact } from './record-checksum.js';
 import { type Commit, verifyRecords, walkDatabase, walkLeaves } from './walk-leaves.js';
 
@@ -180,5 +178,70 @@ export class TreeVerifier {
     const last = this.#lastCommit;
     if (last?.header.transaction === commit.header.transaction && last.branches.size < BRANCHES_MAX) return last;
     return (this.#lastCommit = { ...commit, catalog: readCatalog(commit), branches: new Map() });
+  }
+}
+
+const NAMES = ['tree', 'owned', 'sessions', 'meta'] as const;
+const EMPTY: DatabaseRoot = { flags: 0, depth: 0, entries: 0, page: 0 };
+
+/** The databases of a tree's file. One that a new file does not have yet is empty. */
+type Catalog = Readonly<Record<(typeof NAMES)[number], DatabaseRoot>>;
+
+function readCatalog(commit: Commit): Catalog {
+  const catalog = { tree: EMPTY, owned: EMPTY, sessions: EMPTY, meta: EMPTY };
+  walkDatabase(commit, commit.header.main, (page) => {
+    for (let index = 0; index < page.count; index += 1) {
+      const key = page.key(index).toString('latin1');
+      const name = NAMES.find((known) => key === known || key === `${known}\0`);
+      if (name === undefined || !page.isDatabase(index) || page.valueBytes(index) !== DATABASE_BYTES)
+        return page.damaged('an invalid list of databases');
+      catalog[name] = readDatabaseRoot(page.bytes, page.keyEnd(index));
+      if (catalog[name].flags !== 0) page.damaged('an invalid list of databases');
+    }
+  });
+  return catalog;
+}
+
+/** The entries of the database `meta`. */
+function readMeta(commit: Commit, { meta }: Catalog): ReadonlyMap<string, string> {
+  const entries = new Map<string, string>();
+  walkDatabase(commit, meta, (page) => {
+    for (let index = 0; index < page.count; index += 1)
+      entries.set(page.key(index).toString(), page.value(index).toString());
+  });
+  return entries;
+}
+
+/** Above every key in Latin-1. */
+const END_OF_KEYS = '\u0100';
+
+/** A set of keys, as disjoint ranges. Keys are Latin-1 strings, which compare as their bytes do. */
+export class KeyRanges {
+  /** Ascending: the start of each range, then its end (exclusive). */
+  readonly #limits: string[] = [];
+
+  /** The first key from `key` on that is not in the set; `END_OF_KEYS` if there is none. */
+  firstMissingFrom(key: string): string {
+    const at = this.#countUpTo(key);
+    return at % 2 === 1 ? this.#limits[at]! : key;
+  }
+
+  add(start: string, end: string): void {
+    let first = this.#countUpTo(start);
+    if (this.#limits[first - 1] === start) first -= 1;
+    const last = this.#countUpTo(end);
+    this.#limits.splice(first, last - first, ...(first % 2 === 0 ? [start] : []), ...(last % 2 === 0 ? [end] : []));
+  }
+
+  /** The number of limits that are not above `key`. It is odd for a key in the set. */
+  #countUpTo(key: string): number {
+    let low = 0;
+    let high = this.#limits.length;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.#limits[middle]! <= key) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 }

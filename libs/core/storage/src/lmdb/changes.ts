@@ -1,8 +1,7 @@
+import { nodeName, parentPath, ROOT_PATH } from '@corral/model';
 import type { SessionId } from '@corral/primitives';
-import { ROOT_PATH } from '@corral/model';
-import { newRecord, type NewRecord, type ZnodeRecord } from '@corral/znode';
+import { type NewRecord, newRecord, type ZnodeRecord } from '@corral/znode';
 import { allocate } from '../allocate.js';
-import { ChangedChildren } from './changed-children.js';
 import { newRecordBytesMax } from './packed-record.js';
 import { isLongPath } from './tree-key.js';
 import type { ValueSlab } from './value-slab.js';
@@ -86,4 +85,43 @@ export class Changes {
 /** The bytes that replacing a record frees: none if it is packed, because the slab keeps it until the flush. */
 function objectBytesOf(record: ZnodeRecord | PackedRecord | null | undefined): number {
   return typeof record === 'object' && record !== null ? record.length : 0;
+}
+
+const NONE: ReadonlyMap<string, string> = new Map();
+
+/**
+ * Paths that were created or deleted since the last flush, by parent. A create only appends its path. Paths are sorted by parent when a client
+ * lists children, and only the new ones since the last listing, because clients create far more znodes than they list.
+ */
+class ChangedChildren {
+  readonly #changed: Pick<ReadonlyMap<string, unknown>, 'has'>;
+  #unsorted: string[] = [];
+  readonly #byParent = new Map<string, Map<string, string>>();
+
+  /** `changed`: the paths that differ from the last flush. One that was created and deleted again does not. */
+  constructor(changed: Pick<ReadonlyMap<string, unknown>, 'has'>) {
+    this.#changed = changed;
+  }
+
+  /** Records that the znode at a path was created or deleted. */
+  add(path: string): void {
+    this.#unsorted.push(path);
+  }
+
+  /** The changed children of a znode: the path of each by its name. */
+  of(parent: string): ReadonlyMap<string, string> {
+    if (this.#unsorted.length > 0) {
+      for (const path of this.#unsorted) this.#sort(path);
+      this.#unsorted = [];
+    }
+    return this.#byParent.get(parent) ?? NONE;
+  }
+
+  #sort(path: string): void {
+    const parent = parentPath(path);
+    const children = this.#byParent.get(parent);
+    if (!this.#changed.has(path)) children?.delete(nodeName(path));
+    else if (children === undefined) this.#byParent.set(parent, new Map([[nodeName(path), path]]));
+    else children.set(nodeName(path), path);
+  }
 }

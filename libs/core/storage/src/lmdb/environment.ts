@@ -1,8 +1,9 @@
 import { type Database, open, type RootDatabase, type Transaction } from 'lmdb';
+import { statSync } from 'node:fs';
+import { type Damaged, type FileHeader, PageFile } from '../integrity/page-file.js';
 import { TreeVerifier } from '../integrity/tree-verifier.js';
 import { TreeFileDamagedError } from './errors.js';
 import { parseState, type StoredState } from './stored-state.js';
-import { checkTreeFile } from './tree-file.js';
 import { type TreeKey, writeTreeKey } from './tree-key.js';
 import { TreeScan } from './tree-scan.js';
 import { slabEncoding, type ValueSlab } from './value-slab.js';
@@ -93,4 +94,24 @@ export function readState(environment: Environment, transaction?: Transaction): 
 /** Returns keys as bytes. The callers decode the part that they need. */
 function readKeyBytes(target: Buffer, start: number, end: number): Buffer {
   return Buffer.from(target.subarray(start, end));
+}
+
+/**
+ * Checks whether a file is an LMDB file before LMDB maps it, because LMDB crashes the process on other files.
+ * @returns undefined for a missing or empty file.
+ * @throws TreeFileDamagedError
+ */
+function checkTreeFile(file: string): FileHeader | undefined {
+  const found = statSync(file, { throwIfNoEntry: false });
+  if (found === undefined || (found.isFile() && found.size === 0)) return undefined;
+  const damaged: Damaged = (problem) => {
+    throw new TreeFileDamagedError(file, problem);
+  };
+  if (!found.isFile()) damaged('is not a file');
+  const pages = new PageFile(file, damaged);
+  try {
+    return pages.header();
+  } finally {
+    pages.close();
+  }
 }

@@ -10,31 +10,59 @@
 
 import { type Logger, type SessionId, sessionIdOf, silentLogger, type Zxid } from '@corral/primitives';
 import type { NewRecord, TreeState, TreeStore, ZnodeRecord } from '@corral/znode';
+import type { RootDatabase } from 'lmdb';
 import { Changes } from './changes.js';
-import { closeEnvironment, type Environment, readState } from './environment.js';
-import { openEnvironment } from './open-environment.js';
-import { TreeStoreFailedError } from './errors.js';
+import { closeEnvironment, type Environment, type OpenMode, readState } from './environment.js';
+import { type TreeFileDamagedError, TreeStoreFailedError } from './errors.js';
 import { writeChanges } from './flush.js';
 import { KnownPaths } from './known-paths.js';
 import { loadRecord } from './load-record.js';
-import { OldestReader } from './oldest-reader.js';
+import { openEnvironment } from './open-environment.js';
+import { OutgoingSnapshot } from './outgoing-snapshot.js';
 import { currentChildren } from './read-children.js';
 import { entriesOf } from './read-entries.js';
 import { RecordCache } from './record-cache.js';
 import { SubtreeTotals } from './subtree-totals.js';
 import { isLongPath, pathOfKey } from './tree-key.js';
-import {
-  BEHIND_FACTOR,
-  CACHE_BYTES_MAX,
-  DIRTY_BYTES_MAX,
-  DIRTY_RECORDS_MAX,
-  type LmdbTreeStoreOptions,
-  UNFLUSHED_TRANSACTIONS_MAX,
-} from './tree-store-options.js';
 import { ValueSlab } from './value-slab.js';
-import { OutgoingSnapshot } from './outgoing-snapshot.js';
 
-export type { LmdbTreeStoreOptions };
+export interface LmdbTreeStoreOptions {
+  /** The LMDB file; created if it is missing. */
+  readonly file: string;
+  readonly logger?: Logger;
+  /** `durable` by default. */
+  readonly mode?: OpenMode;
+  /** Memory for recently used records. */
+  readonly cacheBytesMax?: number;
+  /** A flush begins when this many records have changed, … */
+  readonly dirtyRecordsMax?: number;
+  /** … when the changed records take this much memory, … */
+  readonly dirtyBytesMax?: number;
+  /** … or when this many transactions are in memory only. A restart after a crash replays them. */
+  readonly unflushedTransactionsMax?: number;
+  /** Called after each flush. The log may then be purged up to `flushedZxid`. */
+  readonly onFlushed?: (durationMs: number, records: number) => void;
+  /** Called after each flush with the age of the oldest read transaction, or 0. The file grows for as long as one stays open. */
+  readonly onReaderAge?: (ageMs: number) => void;
+  /** Called once, when a flush has failed. Reads still work; the owner must reject writes. */
+  readonly onFailed?: (error: TreeStoreFailedError) => void;
+  /** Called once, when a read or `scrub` finds damage, before it throws. Nothing is flushed afterwards; the owner must stop serving. */
+  readonly onDamaged?: (error: TreeFileDamagedError) => void;
+  /** For tests: a disk that fails. */
+  readonly writeChanges?: typeof writeChanges;
+}
+
+const CACHE_BYTES_MAX = 24 * 1024 * 1024;
+const DIRTY_RECORDS_MAX = 8_192;
+const DIRTY_BYTES_MAX = 4 * 1024 * 1024;
+/** The transactions of a tenth of a second under load. A restart replays them in about 60 ms. */
+const UNFLUSHED_TRANSACTIONS_MAX = 49_152;
+/**
+ * The disk does not keep up when the changes during one flush exceed the limits this many times. The next flush copies them all at once, at 0.7 µs a
+ * record, so this also bounds the longest pause of the event loop.
+ */
+const BEHIND_FACTOR = 3;
+
 
 /**
  * The tree in LMDB, behind a write-back cache. Writes change memory only. A flush writes all changes and `appliedZxid` in one LMDB transaction, so the
@@ -304,4 +332,29 @@ export class LmdbTreeStore implements TreeStore {
     }
     for (const [key, value] of stored) if (value !== null) yield [key, value];
   }
+}
+
+/**
+ * Follows the oldest read transaction in LMDB's own table of readers, which also has those of leaked cursors and of other processes. LMDB
+ * reuses no page that was freed after that transaction began, so the file grows with every flush for as long as it lasts.
+ */
+class OldestReader {
+  #oldest: { readonly transaction: number; readonly sinceMs: number } | undefined;
+
+  constructor(private readonly root: Pick<RootDatabase, 'readerCheck' | 'readerList'>) {}
+
+  /** Returns for how long the oldest reader has been seen, or 0 if there is none. `nowMs` is monotonic. */
+  observe(nowMs: number): number {
+    // A process that was killed while it read the file, such as an export, leaves its entry in the table.
+    this.root.readerCheck();
+    const transaction = Math.min(...readingTransactions(this.root));
+    if (transaction === Infinity) this.#oldest = undefined;
+    else if (transaction !== this.#oldest?.transaction) this.#oldest = { transaction, sinceMs: nowMs };
+    return nowMs - (this.#oldest?.sinceMs ?? nowMs);
+  }
+}
+
+/** Returns the commit that each reader sees. The table has a line for each slot, with a process, a thread, and a dash if it is idle. */
+function readingTransactions(root: Pick<RootDatabase, 'readerList'>): number[] {
+  return [...root.readerList().matchAll(/^\s*\d+ [0-9a-f]+ (\d+)$/gm)].map((match) => Number(match[1]));
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { VarintReader, writeSignedVarint, writeVarint } from './varint.js';
+import { VarintReader, writeSignedVarint, writeVarint } from './packed-record.js';
 
 const LARGEST = Number.MAX_SAFE_INTEGER;
 const target = new Uint8Array(16);

@@ -1,6 +1,6 @@
-import { deflateSync } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
-import { adler32 } from './adler32.js';
+import { deflateSync } from 'node:zlib';
+import { adler32 } from './entry-format.js';
 
 /** zlib ends its format with the Adler-32 of what went in. */
 function zlibsAdler32(bytes: Uint8Array): number {

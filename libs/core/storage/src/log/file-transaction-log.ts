@@ -1,22 +1,27 @@
-import { unlink } from 'node:fs';
-import { join } from 'node:path';
-import { assert, formatZxid, messageOf, type Zxid, ZXID_ZERO } from '@corral/primitives';
+import {
+  assert,
+  errorCodeOf,
+  formatZxid,
+  type Logger,
+  messageOf,
+  silentLogger,
+  type Zxid,
+  ZXID_ZERO,
+} from '@corral/primitives';
 import type { LogEntry, TransactionLog } from '@corral/zab';
+import { readFileSync, unlink, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { makeDirectory, syncDirectory } from '../file-system.js';
-import { type Logger, silentLogger } from '@corral/primitives';
-import { BatchBuffer } from './batch-buffer.js';
-import { Checkpoint } from './checkpoint.js';
 import { type LogDisk, realDisk } from './disk.js';
-import { segmentFileName } from './entry-format.js';
-import { EntryIndex } from './entry-index.js';
-import { LogFailedError } from './errors.js';
-import { readEntries } from './read-entries.js';
-import { recoverLog } from './recover.js';
+import { ENTRY_FRAME_BYTES, ENTRY_HEADER_BYTES, segmentFileName, zxidOfPayload } from './entry-format.js';
+import { EntryIndex, type EntryMark } from './entry-index.js';
+import { LogDamagedError, LogFailedError } from './errors.js';
+import { recoverLog, truncateSegments } from './recover.js';
 import { readRecoveryPoint, RecoveryPoint, type SyncedEnd } from './recovery-point.js';
-import { SegmentWriter } from './segment-writer.js';
-import type { Segment } from './segments.js';
+import { SegmentReader } from './segment-reader.js';
+import { BatchBuffer, SegmentWriter } from './segment-writer.js';
+import { type Segment, segmentIndexOf } from './segments.js';
 import { SyncThread } from './sync-thread.js';
-import { truncateSegments } from './truncate.js';
 
 export interface FileTransactionLogOptions {
   /** The directory of the `log.*` files; created if it is missing. */
@@ -239,6 +244,93 @@ export class FileTransactionLog implements TransactionLog {
     } catch (error) {
       const reason = messageOf(error);
       this.#logger('warn', 'failed to remove a failed write; the next start does', { error: reason });
+    }
+  }
+}
+
+/** What a log consists of. */
+interface LogParts {
+  readonly segments: readonly Segment[];
+  readonly index: EntryIndex;
+  /** Appended and not yet written. */
+  readonly pending: BatchBuffer;
+}
+
+/**
+ * The entries after a zxid, oldest first: from the files, then from memory.
+ * @throws LogDamagedError at the first bytes that are neither an entry nor the end.
+ */
+function* readEntries({ segments, index, pending }: LogParts, after: Zxid): Iterable<LogEntry> {
+  const mark = index.atOrBefore(after);
+  // A copy, because a purge may go on meanwhile.
+  for (const segment of segments.slice(segmentIndexOf(segments, (after + 1) as Zxid))) {
+    const reader = new SegmentReader(segment.path);
+    try {
+      if (mark?.segmentZxid === segment.firstZxid) reader.seek(mark.offset);
+      let step = reader.next();
+      for (; step === 'entry'; step = reader.next()) {
+        if (reader.zxid > after) yield { zxid: reader.zxid, bytes: reader.payload };
+      }
+      if (step === 'bad') throw new LogDamagedError(segment.path, reader.offset, reader.problem);
+    } finally {
+      reader.close();
+    }
+  }
+  yield* readPending(pending, after);
+}
+
+function* readPending({ bytes, lengthBytes }: BatchBuffer, after: Zxid): Iterable<LogEntry> {
+  for (let at = 0; at < lengthBytes;) {
+    const payloadAt = at + ENTRY_HEADER_BYTES;
+    const payloadEnd = payloadAt + bytes.readInt32BE(at + 8);
+    const zxid = zxidOfPayload(bytes, payloadAt);
+    if (zxid > after) yield { zxid, bytes: bytes.subarray(payloadAt, payloadEnd) };
+    at = payloadEnd + (ENTRY_FRAME_BYTES - ENTRY_HEADER_BYTES);
+  }
+}
+
+const FILE_NAME = 'checkpoint';
+
+/**
+ * A file beside the log with the position of an entry that the tree contains, so that a restart can skip everything before it. It is
+ * only a hint: it is not synced, and is used only if exactly that entry is at that position.
+ */
+class Checkpoint {
+  readonly #file: string;
+  readonly #logger: Logger;
+  #written: EntryMark | undefined;
+
+  constructor(directory: string, logger: Logger) {
+    this.#file = join(directory, FILE_NAME);
+    this.#logger = logger;
+  }
+
+  /** The checkpoint of the last process, if it is valid. */
+  read(): EntryMark | undefined {
+    let text: string;
+    try {
+      text = readFileSync(this.#file, 'utf8');
+    } catch (error) {
+      if (errorCodeOf(error) === 'ENOENT') return undefined;
+      throw error;
+    }
+    const numbers = /^zxid (\d+) in segment (\d+) at byte (\d+)\n$/u.exec(text)?.slice(1).map(Number);
+    if (numbers?.every(Number.isSafeInteger) !== true) return undefined;
+    const [zxid, segmentZxid, offset] = numbers as [Zxid, Zxid, number];
+    return { zxid, segmentZxid, offset };
+  }
+
+  /** Stores a checkpoint unless it is unchanged. */
+  write(mark: EntryMark | undefined): void {
+    if (mark === undefined || mark === this.#written) return;
+    this.#written = mark;
+    const { zxid, segmentZxid, offset } = mark;
+    const text = `zxid ${String(zxid)} in segment ${String(segmentZxid)} at byte ${String(offset)}\n`;
+    try {
+      writeFileSync(this.#file, text);
+    } catch (error) {
+      const cause = messageOf(error);
+      this.#logger('warn', 'failed to write checkpoint', { file: this.#file, cause });
     }
   }
 }

@@ -1,13 +1,11 @@
-import { formatZxid, type Zxid } from '@corral/primitives';
+import { formatZxid, type Logger, type Zxid } from '@corral/primitives';
 import { syncDirectory, syncFile } from '../file-system.js';
-import type { Logger } from '@corral/primitives';
 import { FILE_HEADER_BYTES } from './entry-format.js';
 import type { EntryIndex, EntryMark } from './entry-index.js';
 import { LogDamagedError } from './errors.js';
 import { isUnsynced, type SyncedEnd } from './recovery-point.js';
-import { SegmentReader } from './segment-reader.js';
+import { SegmentReader, type SegmentStep } from './segment-reader.js';
 import { listSegments, removeSegment, type Segment, segmentIndexOf, truncateSegment } from './segments.js';
-import { tornEndOf } from './torn-end.js';
 
 export interface RecoveredLog {
   readonly segments: Segment[];
@@ -134,4 +132,66 @@ function seekCheckpoint(reader: SegmentReader, { checkpoint, appliedZxid }: Reco
   reader.seek(checkpoint.offset);
   const isThere = reader.next() === 'entry' && reader.zxid === checkpoint.zxid;
   reader.seek(isThere ? checkpoint.offset : FILE_HEADER_BYTES);
+}
+
+/**
+ * Removes all entries after `zxid`, durably: the newest file first, so that a crash in between leaves no gap. Removes deleted files from `segments`.
+ * Returns the new end of the log.
+ */
+export function truncateSegments(segments: Segment[], zxid: Zxid): { lastZxid: Zxid; endOffset: number } {
+  while (segments.length > 0) {
+    const segment = segments.at(-1)!;
+    if (segment.firstZxid <= zxid) {
+      const kept = removeEntries(segment, zxid);
+      if (kept.endOffset > FILE_HEADER_BYTES) return kept;
+    }
+    removeSegment(segment);
+    segments.pop();
+  }
+  return { lastZxid: 0 as Zxid, endOffset: 0 };
+}
+
+function removeEntries(segment: Segment, zxid: Zxid): { lastZxid: Zxid; endOffset: number } {
+  const reader = new SegmentReader(segment.path);
+  try {
+    let lastZxid = 0 as Zxid;
+    let step = reader.next();
+    while (step === 'entry' && reader.zxid <= zxid) {
+      lastZxid = reader.zxid;
+      step = reader.next();
+    }
+    if (step === 'bad') throw new LogDamagedError(segment.path, reader.offset, reader.problem);
+    // Also if nothing is removed: the remaining entries may not be durable yet.
+    truncateSegment(segment, reader.offset);
+    return { lastZxid, endOffset: reader.offset };
+  } finally {
+    reader.close();
+  }
+}
+
+/** Where the valid entries of a segment end. */
+interface SegmentEnd {
+  readonly segment: Segment;
+  /** What the reader has found there. */
+  readonly step: SegmentStep;
+  /** The last valid entry. */
+  readonly lastZxid: Zxid;
+}
+
+/**
+ * What a crash has left behind the last valid entry, as part of a sentence; undefined if only padding follows.
+ * @throws LogDamagedError if valid entries follow that may have been acknowledged
+ */
+export function tornEndOf(
+  reader: SegmentReader,
+  { segment, step, lastZxid }: SegmentEnd,
+  synced: SyncedEnd | undefined,
+): string | undefined {
+  const { offset } = reader;
+  if (step === 'end' && reader.restIsZero(offset)) return undefined;
+  const problem = step === 'end' ? 'zeros where an entry should be' : reader.problem;
+  const next = reader.findEntry(offset + 1, lastZxid);
+  // One batch is synced at a time, so all that follows an unsynced gap is unsynced too.
+  if (next === undefined || isUnsynced(synced, segment, offset)) return problem;
+  throw new LogDamagedError(segment.path, offset, `${problem}, and a good entry follows at byte ${String(next)}`);
 }

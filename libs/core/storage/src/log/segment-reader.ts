@@ -1,7 +1,7 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import type { Zxid } from '@corral/primitives';
-import { adler32 } from './adler32.js';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import {
+  adler32,
   encodeFileHeader,
   ENTRY_END,
   ENTRY_FRAME_BYTES,

@@ -1,12 +1,12 @@
-import { statSync } from 'node:fs';
-import { basename } from 'node:path';
 import type { Zxid } from '@corral/primitives';
+import { statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { namesIn } from '../file-system.js';
 import type { NewestTransaction } from '../inspect/newest-transaction.js';
 import { timeOfPayload } from '../log/entry-format.js';
 import { SegmentReader } from '../log/segment-reader.js';
 import { listSegments, type Segment, segmentIndexOf } from '../log/segments.js';
 import { ImportFailedError } from './errors.js';
-import { listSnapshots, type SnapshotFile } from './snapshot-files.js';
 
 /** The snapshots and logs of Apache ZooKeeper in a data directory, as they were listed at construction. They are only read. */
 export class ApacheFiles {
@@ -69,4 +69,29 @@ function* entriesIn({ path }: Segment): Iterable<Pick<SegmentReader, 'payload' |
 function isSameDirectory(first: string, second: string): boolean {
   const [a, b] = [statSync(first), statSync(second)];
   return a.dev === b.dev && a.ino === b.ino;
+}
+
+/** A snapshot that Apache ZooKeeper has written. */
+export interface SnapshotFile {
+  readonly path: string;
+  /** It shows every transaction up to this one, and perhaps parts of later ones: Apache takes it while it serves. */
+  readonly zxid: Zxid;
+  readonly compression: 'none' | 'gzip' | 'snappy';
+}
+
+const COMPRESSION = { '': 'none', '.gz': 'gzip', '.snappy': 'snappy' } as const;
+
+/** The snapshots in a directory, newest first; none if it does not exist. */
+export function listSnapshots(directory: string): SnapshotFile[] {
+  const files: SnapshotFile[] = [];
+  for (const name of namesIn(directory)) {
+    const match = /^snapshot\.([0-9a-f]{1,14})(|\.gz|\.snappy)$/.exec(name);
+    if (match === null) continue;
+    files.push({
+      path: join(directory, name),
+      zxid: Number.parseInt(match[1]!, 16) as Zxid,
+      compression: COMPRESSION[match[2] as keyof typeof COMPRESSION],
+    });
+  }
+  return files.sort((a, b) => b.zxid - a.zxid);
 }

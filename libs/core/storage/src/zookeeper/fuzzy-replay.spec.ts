@@ -1,9 +1,9 @@
-import { beforeEach, describe, expect, it } from '@jest/globals';
-import { type Change, CONTAINER_OWNER, OPEN_ACL, OpCode, ttlOwner } from '@corral/model';
+import { type Change, CONTAINER_OWNER, OpCode, OPEN_ACL, ttlOwner } from '@corral/model';
 import { type SessionId, sessionIdOf, type Zxid } from '@corral/primitives';
-import { createsOf, dataOf, ownerOf, setChildCount, setCreates, statOf } from '@corral/znode';
 import { MemoryTreeStore } from '@corral/storage-memory';
-import { FuzzyReplay } from './fuzzy-replay.js';
+import { createsOf, dataOf, ownerOf, setChildCount, setCreates, statOf } from '@corral/znode';
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { FuzzyReplay } from './replay-logs.js';
 
 const ALICE = sessionIdOf(0x1_0001n);
 const BOB = sessionIdOf(0x1_0002n);

@@ -1,19 +1,31 @@
-import { existsSync, rmSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { formatZxid, type Zxid } from '@corral/primitives';
-import { makeDirectory, renameDurably, syncFile } from '../file-system.js';
+import {
+  counterOf,
+  epochOf,
+  formatZxid,
+  type Logger,
+  messageOf,
+  silentLogger,
+  type Zxid,
+  ZXID_ZERO,
+} from '@corral/primitives';
+import { readSnapshotDigest, RecordReader, SnapshotDecoder } from '@corral/wire';
+import { createReadStream, existsSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { createGunzip } from 'node:zlib';
+import { makeDirectory, namesIn, renameDurably, syncDirectory, syncFile } from '../file-system.js';
+import { TreeStoreFailedError } from '../lmdb/errors.js';
 import { LmdbTreeStore } from '../lmdb/lmdb-tree-store.js';
 import { TreeBuilder } from '../lmdb/tree-builder.js';
-import { type Logger, silentLogger } from '@corral/primitives';
+import { adler32 } from '../log/entry-format.js';
+import { LogDamagedError } from '../log/errors.js';
+import { FileTransactionLog } from '../log/file-transaction-log.js';
 import { listSegments, type Segment } from '../log/segments.js';
+import { syncLog } from '../log/sync-log.js';
 import { removeTree } from '../snapshot/incoming-snapshot.js';
+import { listSnapshots, type SnapshotFile } from './apache-files.js';
 import { addSystemZnodes, forgetMembers, recountQuotas } from './complete-tree.js';
 import { ImportFailedError } from './errors.js';
-import { readSnapshot } from './read-snapshot.js';
-import { orderSnapshots } from './order-snapshots.js';
-import { type ReplayedLogs, replayLogs } from './replay-logs.js';
-import { listSnapshots, type SnapshotFile } from './snapshot-files.js';
-import { UncommittedLog, completeUncommittedLog } from './uncommitted-log.js';
+import { entriesAfter, type ReplayedLogs, replayLogs } from './replay-logs.js';
 
 export interface ImportOptions {
   /** Apache's `<dataDir>/version-2`. */
@@ -172,4 +184,159 @@ function importedOf(store: LmdbTreeStore, snapshot: SnapshotFile, replayed: Repl
     sessionCount: [...store.sessions()].length,
     lastZxid: store.state.appliedZxid,
   };
+}
+
+/**
+ * The snapshots of a member of an ensemble, in the order in which an import tries them: the newest first.
+ *
+ * With one exception. An elected Apache member writes a snapshot of its whole log before a quorum has it. If no transaction follows, that log may never
+ * have been committed, and a tree cannot be truncated. So the import starts from the snapshot before, and the log has the rest.
+ */
+function orderSnapshots(
+  snapshots: readonly SnapshotFile[],
+  logs: readonly Segment[],
+  logger: Logger,
+): readonly SnapshotFile[] {
+  const [newest, previous, ...older] = snapshots;
+  if (newest === undefined || previous === undefined) return snapshots;
+  return logLeadsFrom(previous.zxid, newest.zxid, logs, logger) ? [previous, newest, ...older] : snapshots;
+}
+
+/** Whether the log has all transactions after `from`, and ends with `to`. */
+function logLeadsFrom(from: Zxid, to: Zxid, logs: readonly Segment[], logger: Logger): boolean {
+  let last = from;
+  try {
+    for (const { zxid } of entriesAfter({ logs, logger, files: [], writer: 'apache' }, from)) {
+      const startsEpoch = counterOf(zxid) === 1 && epochOf(zxid) > epochOf(last);
+      if (zxid > to || (zxid !== last + 1 && !startsEpoch)) return false;
+      last = zxid;
+    }
+  } catch (error) {
+    if (error instanceof LogDamagedError) return false;
+    throw error;
+  }
+  return last === to && to > from;
+}
+
+const CHUNK_BYTES = 256 * 1024;
+/** No record of a snapshot is larger: `jute.maxbuffer` bounds them, and is lower in practice. */
+const RECORD_BYTES_MAX = 256 * 1024 * 1024;
+
+/** How long a digest is: zxid, version, digest. */
+const DIGEST_BYTES = 20;
+
+/**
+ * Reads a snapshot from front to back into a tree, in bounded memory. Answers with the last transaction that the server had applied when it had
+ * written all of the tree, 0 when it had applied none since its start; undefined when the file does not say.
+ * @throws TreeStoreFailedError when the tree cannot be written,
+ * ImportFailedError when the file is compressed in a way that is not supported, damaged or incomplete.
+ */
+async function readSnapshot(file: SnapshotFile, builder: TreeBuilder): Promise<Zxid | undefined> {
+  if (file.compression === 'snappy') {
+    throw new ImportFailedError(
+      `${file.path} is compressed with snappy, which Corral cannot read: start ZooKeeper once more with ` +
+        'snapshot.compression.method=gz (or without), and stop it after it has written a snapshot',
+    );
+  }
+  let checksum = 1;
+  const decoder = new SnapshotDecoder('file', builder, {
+    maxRecordBytes: RECORD_BYTES_MAX,
+    onBytes: (buffer, start, end) => {
+      checksum = adler32(buffer, start, end, checksum);
+    },
+  });
+  const source = createReadStream(file.path, { highWaterMark: CHUNK_BYTES });
+  const bytes = file.compression === 'gzip' ? source.pipe(createGunzip({ chunkSize: CHUNK_BYTES })) : source;
+  source.on('error', (error) => bytes.destroy(error));
+  let afterTree = Buffer.alloc(0);
+  let appliedZxid: Zxid | undefined;
+  try {
+    for await (const chunk of bytes) {
+      builder.write(() => {
+        decoder.push(chunk as Buffer);
+      });
+      if (!decoder.done) continue;
+      afterTree = Buffer.concat([afterTree, decoder.takeRest()]);
+      if (afterTree.length >= DIGEST_BYTES) break;
+    }
+    decoder.end();
+    appliedZxid = digestZxid(afterTree);
+  } catch (error) {
+    if (error instanceof TreeStoreFailedError) throw error;
+    const why = messageOf(error);
+    throw new ImportFailedError(`${file.path} cannot be read: ${why}`, { cause: error });
+  } finally {
+    source.destroy();
+  }
+  if (decoder.checksum !== checksum) {
+    throw new ImportFailedError(`${file.path} is damaged: its checksum does not match its contents`);
+  }
+  return appliedZxid;
+}
+
+/**
+ * Since 3.6 a digest follows the tree, with the last transaction that it is of: 0 from a server that had applied none since its start. Where digests
+ * are off there is none.
+ */
+function digestZxid(bytes: Buffer): Zxid | undefined {
+  if (bytes.length < DIGEST_BYTES) return undefined;
+  return readSnapshotDigest(new RecordReader().reset(bytes, 0, bytes.length)).zxid;
+}
+
+/** Exists beside the log until the tree is in its place. */
+const INCOMPLETE_MARKER = 'taking-over';
+/** The size of the pending entries that triggers a sync. */
+const PENDING_BYTES_MAX = 4 * 1024 * 1024;
+
+/**
+ * The log of an imported member: the transactions after its tree, which the leader may truncate. It is durable before the tree is moved to
+ * its final name, and marked as incomplete until then.
+ */
+class UncommittedLog {
+  readonly #log: FileTransactionLog;
+
+  /**
+   * Replaces the log of an earlier incomplete import.
+   * @throws ImportFailedError if there is a log that no import has written.
+   */
+  constructor(directory: string, logger: Logger) {
+    makeDirectory(directory);
+    const mark = join(directory, INCOMPLETE_MARKER);
+    if (!existsSync(mark) && listSegments(directory).length > 0) {
+      throw new ImportFailedError(
+        `${directory} holds a log, but the tree that it belongs to is missing: put the tree back, or move the log away`,
+      );
+    }
+    for (const name of namesIn(directory)) if (name !== INCOMPLETE_MARKER) rmSync(join(directory, name));
+    writeFileSync(mark, '');
+    syncDirectory(directory);
+    this.#log = FileTransactionLog.open({ directory, appliedZxid: ZXID_ZERO, logger });
+  }
+
+  append(zxid: Zxid, bytes: Uint8Array): void {
+    this.#log.append(zxid, bytes);
+  }
+
+  /** Syncs if many entries are pending. */
+  async drain(): Promise<void> {
+    if (this.#log.pendingBytes > PENDING_BYTES_MAX) await syncLog(this.#log);
+  }
+
+  /** Makes the log durable and closes it. */
+  async finish(): Promise<void> {
+    await syncLog(this.#log);
+    this.close();
+  }
+
+  close(): void {
+    this.#log.close();
+  }
+}
+
+/** The tree is in its place, so the log is valid. */
+function completeUncommittedLog(directory: string): void {
+  const mark = join(directory, INCOMPLETE_MARKER);
+  if (!existsSync(mark)) return;
+  rmSync(mark);
+  syncDirectory(directory);
 }

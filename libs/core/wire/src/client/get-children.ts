@@ -4,7 +4,7 @@ import type { RecordWriter } from '../record-writer.js';
 export {
   readPathWatchRequest as readGetChildrenRequest,
   writePathWatchRequest as writeGetChildrenRequest,
-} from './path-watch-request.js';
+} from './path-request.js';
 
 /** The children's names. */
 export function readGetChildrenResponse(reader: RecordReader): string[] | null {

@@ -5,7 +5,7 @@ import type { RecordWriter } from '../record-writer.js';
 export {
   readPathWatchRequest as readGetChildren2Request,
   writePathWatchRequest as writeGetChildren2Request,
-} from './path-watch-request.js';
+} from './path-request.js';
 
 /** The reply to getChildren2. */
 export interface GetChildren2Response {

@@ -5,7 +5,7 @@ import type { RecordWriter } from '../record-writer.js';
 export {
   readPathWatchRequest as readGetDataRequest,
   writePathWatchRequest as writeGetDataRequest,
-} from './path-watch-request.js';
+} from './path-request.js';
 
 /** The reply to getData, and to reconfig, where the data is the new configuration. */
 export interface GetDataResponse {

@@ -3,7 +3,7 @@ import { UnknownTypeError } from '../errors.js';
 import type { RecordReader } from '../record-reader.js';
 import type { RecordWriter } from '../record-writer.js';
 import { readMultiHeader, writeMultiEnd, writeMultiHeader } from './multi-header.js';
-import { readPathWatchRequest, writePathWatchRequest } from './path-watch-request.js';
+import { readPathWatchRequest, writePathWatchRequest } from './path-request.js';
 
 /** The reads of a multiRead. Their records have watch flags, which ZooKeeper ignores. */
 export function readMultiReadRequest(reader: RecordReader): MultiReadOperation[] {

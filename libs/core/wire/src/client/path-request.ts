@@ -1,4 +1,4 @@
-import type { PathRequest } from '@corral/model';
+import type { PathRequest, PathWatchRequest } from '@corral/model';
 import type { RecordReader } from '../record-reader.js';
 import type { RecordWriter } from '../record-writer.js';
 
@@ -9,4 +9,14 @@ export function readPathRequest(reader: RecordReader): PathRequest {
 
 export function writePathRequest(writer: RecordWriter, request: PathRequest): void {
   writer.writeString(request.path);
+}
+
+/** The request of exists, getData, getChildren and getChildren2. */
+export function readPathWatchRequest(reader: RecordReader): PathWatchRequest {
+  return { path: reader.readString(), watch: reader.readBool() };
+}
+
+export function writePathWatchRequest(writer: RecordWriter, request: PathWatchRequest): void {
+  writer.writeString(request.path);
+  writer.writeBool(request.watch);
 }

@@ -1,11 +1,18 @@
-import { type Change, OpCode, type Transaction, type TransactionHeader } from '@corral/model';
-import { type SessionId, type Zxid } from '@corral/primitives';
+import {
+  type Change,
+  type CloseSessionChange,
+  type MultiChange,
+  type NodeChange,
+  OpCode,
+  type Transaction,
+  type TransactionHeader,
+} from '@corral/model';
+import type { SessionId, Zxid } from '@corral/primitives';
+import { MalformedRecordError } from '../errors.js';
 import type { RecordReader } from '../record-reader.js';
 import type { RecordWriter } from '../record-writer.js';
-import { TRANSACTION_DIGEST_SIZE_BYTES } from './digest.js';
-import { readMultiChange, writeMultiChange } from './multi.js';
+import { TRANSACTION_DIGEST_SIZE_BYTES, TRANSACTION_DIGEST_VERSION } from './digest.js';
 import { readNodeChange, writeNodeChange } from './node-change.js';
-import { readCloseSessionChange, writeCloseSessionChange } from './session.js';
 
 /**
  * A transaction as in ZooKeeper's log and in PROPOSAL: session, cxid, zxid, time and type, then the record.
@@ -52,4 +59,62 @@ function readChange(reader: RecordReader, type: number, at: number): Change {
     default:
       return readNodeChange(reader, type, at);
   }
+}
+
+/** A list of changes, each with its type and its record in a buffer of its own. */
+function writeMultiChange(writer: RecordWriter, change: MultiChange): void {
+  writer.writeInt(change.changes.length);
+  for (const nested of change.changes) {
+    writer.writeInt(nested.type);
+    const at = writer.beginFrame();
+    writeNodeChange(writer, nested);
+    writer.endFrame(at);
+  }
+}
+
+function readMultiChange(reader: RecordReader): MultiChange {
+  const count = reader.readInt();
+  const changes: NodeChange[] = [];
+  for (let index = 0; index < count; index += 1) changes.push(readNested(reader));
+  return { type: OpCode.multi, changes };
+}
+
+function readNested(reader: RecordReader): NodeChange {
+  const at = reader.offset;
+  const type = reader.readInt();
+  const length = reader.readInt();
+  const outerEnd = reader.end;
+  const end = reader.offset + length;
+  if (length < 0 || end > outerEnd) {
+    throw new MalformedRecordError(
+      'length of a nested transaction',
+      at + 4,
+      `0 to ${String(outerEnd - reader.offset)}`,
+    );
+  }
+  reader.end = end;
+  const change = readNodeChange(reader, type, at);
+  reader.offset = end;
+  reader.end = outerEnd;
+  return change;
+}
+
+/** The paths of the session's ephemerals; nothing if they are unknown. */
+function writeCloseSessionChange(writer: RecordWriter, change: CloseSessionChange): void {
+  if (change.paths !== null) writer.writeStrings(change.paths);
+}
+
+/** Members before 3.6, and later ones with that setting, write no paths. The next bytes may then be the digest. */
+function readCloseSessionChange(reader: RecordReader): CloseSessionChange {
+  const hasPaths = reader.remaining > 0 && !isDigestOnly(reader);
+  return { type: OpCode.closeSession, paths: hasPaths ? reader.readStrings() : null };
+}
+
+/** Decoded as paths these bytes would be two empty strings, which no session owns. */
+function isDigestOnly(reader: RecordReader): boolean {
+  if (reader.remaining !== TRANSACTION_DIGEST_SIZE_BYTES) return false;
+  const at = reader.offset;
+  const version = reader.readInt();
+  reader.offset = at;
+  return version === TRANSACTION_DIGEST_VERSION;
 }

@@ -2,12 +2,11 @@ import { assert, COUNTER_MAX, counterOf, Queue, type ServerId, type Zxid } from 
 import type { AnswerMessage } from '../effects.js';
 import type { LinkId } from '../link.js';
 import { Features, type ProposalMessage } from '../messages.js';
-import type { QuorumVerifier } from '../quorum/quorum-verifier.js';
+import type { Outbox } from '../outbox.js';
+import type { QuorumVerifier } from '../quorum/verifiers.js';
 import type { ReplicaContext } from '../replica-context.js';
-import type { LearnerProgress } from '../roles/learner-progress.js';
 import type { LeadershipTransfer } from '../roles/leadership-transfer.js';
-import { AckTracker } from './ack-tracker.js';
-import { CommitBroadcast } from './commit-broadcast.js';
+import type { LearnerProgress } from '../roles/learner-progress.js';
 import { Recipients } from './recipients.js';
 
 /** The proposals of a leader: sent to the followers, and committed in order when a quorum has acknowledged them. */
@@ -125,5 +124,122 @@ export class Proposals {
     const ready = candidates.filter((id) => this.#acks.hasAcked(id, lastZxid));
     const learners = [...this.#learners.values()].filter((learner) => learner.supports(Features.leadershipTransfer));
     return ready.find((id) => learners.some(({ serverId }) => serverId === id)) ?? ready[0];
+  }
+}
+
+/**
+ * Tracks which proposals a quorum has on disk. Members acknowledge in zxid order, so the newest ACK of a member covers all before it.
+ */
+class AckTracker {
+  readonly #quorums: QuorumVerifier;
+  readonly #acked = new Map<ServerId, Zxid>();
+  /** Compared by `#has`. A field instead of a closure saves an allocation per ACK. */
+  #wantedZxid = 0 as Zxid;
+  readonly #has = (serverId: ServerId): boolean => {
+    const acked = this.#acked.get(serverId);
+    return acked !== undefined && acked >= this.#wantedZxid;
+  };
+
+  constructor(quorums: QuorumVerifier) {
+    this.#quorums = quorums;
+  }
+
+  /** The member has all proposals up to and including `zxid` on disk. */
+  ack(serverId: ServerId, zxid: Zxid): void {
+    const before = this.#acked.get(serverId);
+    if (before === undefined || zxid > before) this.#acked.set(serverId, zxid);
+  }
+
+  /** A member that reconnects may have truncated transactions that it had acknowledged. */
+  forget(serverId: ServerId): void {
+    this.#acked.delete(serverId);
+  }
+
+  hasAcked(serverId: ServerId, zxid: Zxid): boolean {
+    return (this.#acked.get(serverId) ?? -1) >= zxid;
+  }
+
+  /** The newest zxid up to `limit` that a quorum has acknowledged, or `committed` if that is newer. */
+  committable(committed: Zxid, limit: Zxid): Zxid {
+    if (this.#isAckedByQuorum(limit)) return limit;
+    let best = committed;
+    for (const acked of this.#acked.values()) {
+      if (acked > best && acked < limit && this.#isAckedByQuorum(acked)) best = acked;
+    }
+    assert(best >= committed, 'commits only go forward');
+    return best;
+  }
+
+  #isAckedByQuorum(zxid: Zxid): boolean {
+    this.#wantedZxid = zxid;
+    return this.#quorums.isQuorum(this.#has);
+  }
+}
+
+interface WaitingAnswer {
+  readonly zxid: Zxid;
+  readonly link: LinkId;
+  readonly message: AnswerMessage;
+}
+
+/**
+ * Sends commits to learners. An answer that waits for a commit is sent between that commit and the next, because learners match commits and
+ * answers to requests by order alone.
+ */
+class CommitBroadcast {
+  readonly #outbox: Outbox;
+  readonly #recipients: Recipients;
+  readonly #outstanding: Queue<ProposalMessage>;
+  /** Oldest first. */
+  readonly #answers: WaitingAnswer[] = [];
+
+  constructor(outbox: Outbox, recipients: Recipients, outstanding: Queue<ProposalMessage>) {
+    this.#outbox = outbox;
+    this.#recipients = recipients;
+    this.#outstanding = outstanding;
+  }
+
+  /** Sends the answer behind all current proposals. An observer receives proposals only when they are committed, so its answer waits for that. */
+  answer(link: LinkId, message: AnswerMessage): void {
+    if (this.#recipients.observers.includes(link)) this.answerAfterCommit(link, message);
+    else this.#outbox.send([link], message);
+  }
+
+  /** Sends the answer behind the commit of the last current proposal. */
+  answerAfterCommit(link: LinkId, message: AnswerMessage): void {
+    const { last } = this.#outstanding;
+    if (last === undefined) this.#outbox.send([link], message);
+    else this.#answers.push({ zxid: last.zxid, link, message });
+  }
+
+  /** Commits the proposals after `before`, up to and including `through`. If that one is a reconfig, `designatedLeader` leads the new members. */
+  commit(before: Zxid, through: Zxid, designatedLeader?: ServerId): void {
+    const outbox = this.#outbox;
+    let answered = 0;
+    for (let zxid = (before + 1) as Zxid; zxid <= through; zxid = (zxid + 1) as Zxid) {
+      const proposal = this.#outstanding.shift();
+      assert(proposal?.zxid === zxid, 'proposals are committed in order');
+      if (zxid === through && designatedLeader !== undefined) this.#activate(proposal, designatedLeader);
+      else this.#inform(proposal, zxid === through || this.#answers[answered]?.zxid === zxid);
+      for (; this.#answers[answered]?.zxid === zxid; answered += 1) {
+        const { link, message } = this.#answers[answered]!;
+        outbox.send([link], message);
+      }
+    }
+    if (answered > 0) this.#answers.splice(0, answered);
+  }
+
+  /** Corral followers are told of the last commit only, which covers all before it. */
+  #inform({ transaction, zxid }: ProposalMessage, isLast: boolean): void {
+    const { cumulativeFollowers, observers, plainFollowers } = this.#recipients;
+    if (plainFollowers.length > 0) this.#outbox.send(plainFollowers, { kind: 'commit', zxid });
+    if (observers.length > 0) this.#outbox.send(observers, { kind: 'inform', zxid, transaction });
+    if (isLast) this.#outbox.send(cumulativeFollowers, { kind: 'commit', zxid });
+  }
+
+  #activate({ transaction, zxid }: ProposalMessage, designatedLeader: ServerId): void {
+    const { followers, observers } = this.#recipients;
+    this.#outbox.send(followers, { kind: 'commit-and-activate', zxid, designatedLeader });
+    this.#outbox.send(observers, { kind: 'inform-and-activate', zxid, designatedLeader, transaction });
   }
 }

@@ -1,7 +1,6 @@
 import type { ServerId, Zxid } from '@corral/primitives';
 import type { Outbox } from '../outbox.js';
-import { jointQuorums } from '../quorum/joint-quorums.js';
-import type { QuorumVerifier } from '../quorum/quorum-verifier.js';
+import type { QuorumVerifier } from '../quorum/verifiers.js';
 import type { Configuration, ConfigurationSource } from './configuration.js';
 
 /**
@@ -156,4 +155,13 @@ export class ActiveConfiguration implements QuorumVerifier {
     this.#quorums = this.#quorumsInForce();
     this.#outbox.push({ kind: 'configuration', committed: this.#committed, proposed: this.#proposed });
   }
+}
+
+/** While a reconfig is proposed, only a quorum of the old and of the new configuration decides. */
+function jointQuorums(before: QuorumVerifier, after: QuorumVerifier): QuorumVerifier {
+  return {
+    participants: [...new Set([...before.participants, ...after.participants])].sort((a, b) => a - b),
+    isQuorum: (has) => before.isQuorum(has) && after.isQuorum(has),
+    weightOf: (serverId) => Math.max(before.weightOf(serverId), after.weightOf(serverId)),
+  };
 }

@@ -1,5 +1,5 @@
 import type { ServerId, Zxid } from '@corral/primitives';
-import type { QuorumVerifier } from '../quorum/quorum-verifier.js';
+import type { QuorumVerifier } from '../quorum/verifiers.js';
 
 /** The members of an ensemble, as one `reconfig` left them. */
 export interface Configuration {

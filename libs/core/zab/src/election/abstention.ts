@@ -1,6 +1,6 @@
 import type { ServerId, Zxid } from '@corral/primitives';
 import type { Vote } from '../election-messages.js';
-import type { QuorumVerifier } from '../quorum/quorum-verifier.js';
+import type { QuorumVerifier } from '../quorum/verifiers.js';
 import type { ReplicaEpochs } from '../replica-epochs.js';
 
 /** The end of a member's log, as votes compare it. */

@@ -1,5 +1,5 @@
 import type { ServerId } from '@corral/primitives';
-import type { QuorumVerifier } from './quorum-verifier.js';
+import type { QuorumVerifier } from './verifiers.js';
 
 /** Tracks which members have acknowledged a step, and whether they form a quorum. */
 export class QuorumTracker {

@@ -1,5 +1,14 @@
 import type { ServerId } from '@corral/primitives';
-import type { QuorumVerifier } from './quorum-verifier.js';
+
+/** Decides which sets of members are quorums. Any two quorums must have a member in common. */
+export interface QuorumVerifier {
+  /** The voting members, in ascending order. */
+  readonly participants: readonly ServerId[];
+  /** Whether the participants for which `has` returns true are a quorum. */
+  isQuorum(has: (serverId: ServerId) => boolean): boolean;
+  /** A member of weight 0 does not count towards a quorum and cannot lead. */
+  weightOf(serverId: ServerId): number;
+}
 
 /** More than half of the participants decide. */
 export function majorityQuorums(participants: readonly ServerId[]): QuorumVerifier {

@@ -1,9 +1,9 @@
 import type { ServerId } from '@corral/primitives';
-import type { ReplicaContext } from '../replica-context.js';
 import type { Notification, Vote } from '../election-messages.js';
+import { type Ballot, hasSameOutcome, outranks } from '../election/ballot.js';
 import type { ElectionState } from '../election/election-state.js';
-import { VoteTracker } from '../election/vote-tracker.js';
-import { type Ballot, outranks } from '../election/ballot.js';
+import type { QuorumVerifier } from '../quorum/verifiers.js';
+import type { ReplicaContext } from '../replica-context.js';
 
 const OVERRIDE =
   'waits until the others elect a leader. Start the members that are down. If their data is lost for good, ' +
@@ -255,5 +255,47 @@ export class Candidate {
 
   #endElection(): void {
     if (this.#vote !== null) this.#context.endElection(this.#vote, this.#election.round);
+  }
+}
+
+/** The latest ballot of each participant. */
+class VoteTracker {
+  readonly #quorums: QuorumVerifier;
+  readonly #ballots = new Map<ServerId, Ballot>();
+
+  constructor(quorums: QuorumVerifier) {
+    this.#quorums = quorums;
+  }
+
+  record(from: ServerId, ballot: Ballot): void {
+    this.#ballots.set(from, ballot);
+  }
+
+  clear(): void {
+    this.#ballots.clear();
+  }
+
+  get(serverId: ServerId): Ballot | undefined {
+    return this.#ballots.get(serverId);
+  }
+
+  /** The latest vote of each participant. */
+  votes(): Vote[] {
+    return Array.from(this.#ballots.values(), ({ vote }) => vote);
+  }
+
+  /** Whether the participants that have voted are a quorum without this one. */
+  hasQuorumWithout(serverId: ServerId): boolean {
+    return this.#quorums.isQuorum((voter) => voter !== serverId && this.#ballots.has(voter));
+  }
+
+  /** Whether a quorum voted for the same outcome. */
+  hasQuorumFor(ballot: Ballot, quorums = this.#quorums): boolean {
+    return quorums.isQuorum((serverId) => this.agrees(serverId, ballot));
+  }
+
+  agrees(serverId: ServerId, ballot: Ballot): boolean {
+    const other = this.#ballots.get(serverId);
+    return other !== undefined && hasSameOutcome(other, ballot);
   }
 }

@@ -1,17 +1,17 @@
-import { assert, formatZxid, type ServerId, type Zxid } from '@corral/primitives';
+import { assert, EPOCH_MAX, epochOf, formatZxid, type ServerId, type Zxid } from '@corral/primitives';
 import { Proposals } from '../broadcast/proposals.js';
-import type { ReplicaContext } from '../replica-context.js';
 import { LeaderDiscovery } from '../discovery/leader-discovery.js';
-import type { QuorumVerifier } from '../quorum/quorum-verifier.js';
-import { registerLearner } from '../discovery/register-learner.js';
 import type { AnswerMessage, ForwardedMessage } from '../effects.js';
 import type { Notification } from '../election-messages.js';
+import { featuresOf } from '../features.js';
 import type { LinkId } from '../link.js';
-import { type AckEpochMessage, Features, type QuorumMessage } from '../messages.js';
+import { type AckEpochMessage, Features, PROTOCOL_VERSION, type QuorumMessage } from '../messages.js';
+import type { QuorumVerifier } from '../quorum/verifiers.js';
+import type { ReplicaContext } from '../replica-context.js';
 import type { Phase } from '../replica-state.js';
 import { LeaderSynchronization } from '../synchronization/leader-synchronization.js';
-import type { LearnerProgress } from './learner-progress.js';
 import { LeadershipTransfer } from './leadership-transfer.js';
+import { LearnerProgress } from './learner-progress.js';
 
 /**
  * The elected member. In discovery a quorum accepts its epoch, in synchronization a quorum gets its log. Then it broadcasts proposals and commits.
@@ -249,4 +249,47 @@ export class Leader {
     this.#proposals.forget(learner.serverId);
     if (learner.receivesBroadcasts) this.#proposals.learnersChanged();
   }
+}
+
+/** Handles the first message of a learner. Returns the learner, or why the leader rejects it. */
+function registerLearner(
+  context: ReplicaContext,
+  link: LinkId,
+  message: QuorumMessage,
+): LearnerProgress | string {
+  if (message.kind !== 'follower-info' && message.kind !== 'observer-info')
+    return `${message.kind} before FOLLOWERINFO or OBSERVERINFO`;
+  const { learner: info } = message;
+  if (info?.protocolVersion === undefined || info.protocolVersion < PROTOCOL_VERSION)
+    return 'protocol version older than ZooKeeper 3.4';
+  const { serverId, configVersion, features } = info;
+  if (serverId === context.serverId)
+    return `duplicate server id ${String(serverId)}: check the myid file of the connecting member`;
+  const { configuration } = context;
+  // A member joins before the reconfig that adds it, so that it has the data by then.
+  if (!configuration.isDynamic && !configuration.isMember(serverId)) return unknownMember(context, serverId);
+  const { version } = configuration.latest;
+  if ((configVersion ?? 0) > version) return outdatedLeader(serverId, configVersion!, version);
+  if (epochOf(message.acceptedZxid) >= EPOCH_MAX)
+    return `member ${String(serverId)} has accepted the highest possible epoch: its acceptedEpoch file is damaged`;
+  return new LearnerProgress(link, message, serverId, (features ?? 0) & featuresOf(context.options));
+}
+
+/** As in Apache ZooKeeper: the follower may count on members, and quorums, that this leader does not know. */
+function outdatedLeader(serverId: ServerId, configVersion: number, ownVersion: number): string {
+  return (
+    `member ${String(serverId)} has version ${configVersion.toString(16)} of the ensemble's configuration, and this member has the older version ` +
+    `${ownVersion.toString(16)}: give all members the same configuration`
+  );
+}
+
+/** A member of another ensemble would receive all data, and could raise the epoch of this one. */
+function unknownMember({ configuration }: ReplicaContext, serverId: ServerId): string {
+  const members = [...configuration.participants, ...configuration.committed.observers]
+    .sort((a, b) => a - b)
+    .join(', ');
+  return (
+    `member ${String(serverId)} is not in this member's configuration, which names ${members}: it belongs to another ensemble, or its ` +
+    'server lines differ from ours'
+  );
 }

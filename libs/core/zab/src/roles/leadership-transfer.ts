@@ -1,8 +1,8 @@
 import type { ServerId, Zxid } from '@corral/primitives';
-import type { ReplicaContext } from '../replica-context.js';
 import type { LinkId } from '../link.js';
 import { Features } from '../messages.js';
-import type { QuorumVerifier } from '../quorum/quorum-verifier.js';
+import type { QuorumVerifier } from '../quorum/verifiers.js';
+import type { ReplicaContext } from '../replica-context.js';
 import type { LearnerProgress } from './learner-progress.js';
 
 /**

@@ -1,6 +1,4 @@
-import { epochOf, formatZxid, type ServerId, type Zxid, zxidOf } from '@corral/primitives';
-import { PendingAcks } from '../broadcast/pending-acks.js';
-import type { LeaderOrigin, ReplicaContext } from '../replica-context.js';
+import { epochOf, formatZxid, Queue, type ServerId, type Zxid, zxidOf } from '@corral/primitives';
 import { MEMBERS_CHANGE, outdatedConfig } from '../discovery/config-version.js';
 import { LearnerDiscovery } from '../discovery/learner-discovery.js';
 import type { Notification } from '../election-messages.js';
@@ -14,9 +12,29 @@ import {
   type QuorumMessage,
   type SyncPlanMessage,
 } from '../messages.js';
+import type { Outbox } from '../outbox.js';
+import type { LeaderOrigin, ReplicaContext } from '../replica-context.js';
 import { applySyncPlan } from '../synchronization/apply-sync-plan.js';
 import { LeaderConnection } from './leader-connection.js';
-import type { LearnerState } from './learner-state.js';
+
+/** A learner's progress towards serving clients. */
+type LearnerState =
+  | 'connecting'
+  /** FOLLOWERINFO or OBSERVERINFO is sent; waits for LEADERINFO. */
+  | 'registering'
+  /** Waits until the accepted epoch is durable. */
+  | 'accepting-epoch'
+  /** ACKEPOCH is sent; waits for DIFF, TRUNC or SNAP. */
+  | 'awaiting-sync-plan'
+  /** Receives a snapshot. */
+  | 'installing-snapshot'
+  /** Receives transactions until NEWLEADER. */
+  | 'catching-up'
+  /** Waits until the synchronized log and the current epoch are durable. */
+  | 'persisting'
+  /** NEWLEADER is acknowledged; waits for UPTODATE. */
+  | 'synchronized'
+  | 'serving';
 
 /** A follower or an observer: replicates the leader's log. */
 export class Learner {
@@ -289,5 +307,38 @@ export class Learner {
   #setState(phase: 'discovery' | 'synchronization' | 'broadcast', reason: string): void {
     const details = { epoch: phase === 'discovery' ? undefined : this.#epoch, reason };
     this.#context.setState(this.#isFollower ? 'following' : 'observing', phase, this.#leader, details);
+  }
+}
+
+/** Transactions that a follower has logged but not acknowledged, oldest first. */
+class PendingAcks {
+  readonly #zxids = new Queue<Zxid>();
+
+  push(zxid: Zxid): void {
+    this.#zxids.push(zxid);
+  }
+
+  /** Acknowledges all that is durable: with one ACK if the leader takes it for all, otherwise with one for each transaction. */
+  acknowledge(outbox: Outbox, links: readonly LinkId[], durableZxid: Zxid, isCumulative: boolean): void {
+    if (isCumulative) {
+      const newest = this.shiftAllThrough(durableZxid);
+      if (newest !== undefined) outbox.send(links, { kind: 'ack', zxid: newest });
+      return;
+    }
+    for (let zxid = this.#shiftThrough(durableZxid); zxid !== undefined; zxid = this.#shiftThrough(durableZxid))
+      outbox.send(links, { kind: 'ack', zxid });
+  }
+
+  /** Removes and returns the oldest zxid, if it is at most `through`. */
+  #shiftThrough(through: Zxid): Zxid | undefined {
+    const { first } = this.#zxids;
+    return first === undefined || first > through ? undefined : this.#zxids.shift();
+  }
+
+  /** Removes all zxids up to `through`. Returns the newest of them. */
+  shiftAllThrough(through: Zxid): Zxid | undefined {
+    let newest: Zxid | undefined;
+    for (let zxid = this.#shiftThrough(through); zxid !== undefined; zxid = this.#shiftThrough(through)) newest = zxid;
+    return newest;
   }
 }

@@ -1,13 +1,13 @@
-import { connect, type Socket } from 'node:net';
+import { LastKnown, type Logger, type ServerId } from '@corral/primitives';
+import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import { ADDRCONFIG, lookup, type LookupAddress } from 'node:dns';
+import { connect, type LookupFunction, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import type { Logger, ServerId } from '@corral/primitives';
 import { firstByteOf } from '../../tls/first-byte.js';
 import type { OnAccepted, TlsAcceptor, TlsRules } from '../../tls/tls-acceptor.js';
 import type { OnRejected, TlsIdentity } from '../../tls/tls-identity.js';
 import { formatHostPort, plainAddress } from '../peer-endpoint.js';
-import { lookUpPeer } from '../peer-lookup.js';
 import { Repeats } from '../repeats.js';
-import { proveByAccepting, proveByConnecting, SECRET_PREAMBLE } from './secret-handshake.js';
 
 /** TLS between members. */
 export interface PeerTls {
@@ -191,4 +191,102 @@ export class PeerSecurity {
 /** The other member does not know the secret. */
 class UnprovedError extends Error {
   override readonly name = 'UnprovedError';
+}
+
+/** The election and the quorum port share the addresses, so a follower knows those of the leader that it has just elected. */
+const peerAddresses = new LastKnown<LookupAddress>({
+  lookUp: (name, done) => lookup(name, { all: true, hints: ADDRCONFIG }, done),
+  after: (ms, run) => setTimeout(run, ms).unref(),
+});
+
+const lookUpPeer: LookupFunction = (name, { all }, done) =>
+  peerAddresses.addressesOf(name, (error, found) =>
+    all === true ? done(error, found) : done(error, found[0]?.address ?? '', found[0]?.family),
+  );
+
+// Members prove to each other that they know the secret of the ensemble, without sending it. The member that connects sends a preamble with a nonce;
+// the other one answers with its own nonce and a proof over both; then the first one sends its proof.
+
+const NONCE_BYTES = 32;
+const PROOF_BYTES = 32;
+
+/** The first byte of a connection with this handshake. ZooKeeper's protocols begin with 0x00 or 0xff, and TLS with 0x16. */
+const SECRET_PREAMBLE = 0xc3;
+
+/**
+ * Members that do not know the handshake read an unknown version on the election port, and on the quorum port a packet of unknown type and impossible
+ * length. They close the connection at once.
+ */
+const PREAMBLE = Buffer.from('c3636f7272616c01000000007fffffff', 'hex');
+
+/** The key from the secret, and what else is part of the proof. */
+interface SharedSecret {
+  readonly key: Buffer;
+  /** The member that accepts the connection. A process at its address cannot pass the handshake on to another member. */
+  readonly acceptingId: ServerId;
+  readonly port: 'quorum' | 'election';
+}
+
+/** Why the other end was refused; undefined if it knows the secret. */
+type OnProved = (refusal: string | undefined) => void;
+
+/** The part of the member that connects. The socket stays paused. */
+function proveByConnecting(socket: Socket, secret: SharedSecret, done: OnProved): void {
+  const nonce = randomBytes(NONCE_BYTES);
+  socket.write(Buffer.concat([PREAMBLE, nonce]));
+  readExactly(socket, NONCE_BYTES + PROOF_BYTES, (answer) => {
+    if (answer === undefined) {
+      done('it has closed the connection');
+      return;
+    }
+    const nonces = Buffer.concat([nonce, answer.subarray(0, NONCE_BYTES)]);
+    if (!timingSafeEqual(answer.subarray(NONCE_BYTES), proofOf('accepting', nonces, secret))) {
+      done('it has another ensemble secret or server id');
+      return;
+    }
+    socket.write(proofOf('connecting', nonces, secret));
+    done(undefined);
+  });
+}
+
+/** The part of the member that accepted the connection. The socket stays paused, with the bytes behind the handshake. */
+function proveByAccepting(socket: Socket, secret: SharedSecret, done: OnProved): void {
+  readExactly(socket, PREAMBLE.length + NONCE_BYTES, (opening) => {
+    if (opening?.subarray(0, PREAMBLE.length).equals(PREAMBLE) !== true) {
+      done('it does not prove that it knows the ensemble secret');
+      return;
+    }
+    const ownNonce = randomBytes(NONCE_BYTES);
+    const nonces = Buffer.concat([opening.subarray(PREAMBLE.length), ownNonce]);
+    socket.write(Buffer.concat([ownNonce, proofOf('accepting', nonces, secret)]));
+    readExactly(socket, PROOF_BYTES, (proof) => {
+      const isProved = proof !== undefined && timingSafeEqual(proof, proofOf('connecting', nonces, secret));
+      done(isProved ? undefined : 'it has another ensemble secret or server id');
+    });
+  });
+}
+
+/** The role is in the proof, so that an end cannot be sent its own proof back. */
+function proofOf(role: 'connecting' | 'accepting', nonces: Buffer, { acceptingId, key, port }: SharedSecret): Buffer {
+  return createHmac('sha256', key)
+    .update(`corral ${role} ${port} of ${String(acceptingId)}\0`)
+    .update(nonces)
+    .digest();
+}
+
+/** Passes on that many bytes of a paused socket and leaves the rest in it. Undefined: the connection ended before. */
+function readExactly(socket: Socket, lengthBytes: number, take: (bytes: Buffer | undefined) => void): void {
+  const finish = (bytes: Buffer | undefined): void => {
+    socket.off('readable', tryRead).off('close', closed);
+    take(bytes);
+  };
+  const tryRead = (): void => {
+    const bytes = socket.read(lengthBytes) as Buffer | null;
+    if (bytes !== null) finish(bytes.length === lengthBytes ? bytes : undefined);
+    else if (socket.readableEnded) finish(undefined);
+  };
+  const closed = (): void => {
+    finish(undefined);
+  };
+  socket.on('readable', tryRead).once('close', closed);
 }
