@@ -6,7 +6,7 @@ import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
 import { AgentSettings, FailsafeSettings, type SectionReader } from './agent-settings.js';
 import type { AgentOptions } from './agent.js';
-import { readCommand } from './drivers/command-section.js';
+import { readCommand } from './drivers/command-driver.js';
 import { readPostgres } from './drivers/postgres/postgres-section.js';
 import { readRedis } from './drivers/redis/redis-section.js';
 import { SettingsFile } from './settings-file.js';

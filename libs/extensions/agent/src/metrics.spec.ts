@@ -1,6 +1,6 @@
 import type { GroupStatus, Readiness } from '@corral/failover';
 import { expect, it } from '@jest/globals';
-import { metricsOf } from './metrics.js';
+import { metricsOf } from './endpoints.js';
 
 const statusWith = (readiness: Partial<Readiness> | undefined, stale = false): GroupStatus => ({
   group: 'db',

@@ -8,7 +8,7 @@ import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, connect, createServer, type Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PeerProbes } from './drivers/postgres/checks/peer-probes.js';
+import { PeerProbes } from './drivers/postgres/supervisor.js';
 import { Predecessors } from './drivers/redis/predecessors.js';
 import type { RedisCli } from './drivers/redis/redis-cli.js';
 import { FailsafeLink } from './failsafe-link.js';

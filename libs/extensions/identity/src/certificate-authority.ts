@@ -3,11 +3,10 @@ import { Listeners, type Logger, silentLogger } from '@corral/primitives';
 import type { HostClock } from '@corral/timing';
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { AuthorityStore, type Cipher } from './authority-store.js';
-import { AuthorityUnavailableError, RotationConflictError } from './errors.js';
+import { AuthorityUnavailableError, InvalidIdentityInputError, RotationConflictError } from './errors.js';
 import { CLOCK_SKEW_MS, createRoot, importIssuer } from './issuer.js';
 import { generatePrivateKey, privateKeyPem } from './keys.js';
 import { type Authority, nextStepMs, rotated, signingAt, trustedAt } from './rotation.js';
-import { spiffeIdOf } from './spiffe-id.js';
 import type { Signer } from './x509.js';
 
 /** Timers do not follow a wall clock that is adjusted, so a long wait is checked again at this interval. */
@@ -240,4 +239,13 @@ export class CertificateAuthority {
     const check = (): void => (this.#nowMs() < stepMs ? this.#awaitStep(stepMs) : this.#changed());
     this.#stepTimer = this.#clock.setTimeout(check, Math.min(stepMs - this.#nowMs(), STEP_CHECK_MS));
   }
+}
+
+/** A path segment of a SPIFFE ID. The specification allows no percent-encoding. */
+const SEGMENT = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,255}$/;
+
+/** @throws InvalidIdentityInputError if the name cannot be part of a SPIFFE ID */
+function spiffeIdOf(trustDomain: string, service: string): string {
+  if (SEGMENT.test(service)) return `spiffe://${trustDomain}/service/${service}`;
+  throw new InvalidIdentityInputError('service', 'must be 1 to 255 of A-Z a-z 0-9 . _ - to have a SPIFFE ID');
 }

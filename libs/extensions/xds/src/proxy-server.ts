@@ -1,7 +1,14 @@
 import { invalidField } from '@corral/api/internal';
 import { TRAFFIC_APPLICATION } from '@corral/live-config/internal';
 import { DENY_ALL } from '@corral/mesh';
-import { authorize, type Caller, ownerOf, type Requester, type SessionlessSubscribers } from '@corral/serving';
+import {
+  authorize,
+  type Caller,
+  ownerOf,
+  RateLimiter,
+  type Requester,
+  type SessionlessSubscribers,
+} from '@corral/serving';
 import { unlessAborted } from '@corral/timing';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { MeshGroups } from './endpoints/mesh-groups.js';
@@ -16,7 +23,6 @@ import type { Proxy } from './proxy/proxy.js';
 import { MeshRelease } from './resources/mesh-release.js';
 import type { MeshReleases } from './resources/mesh-releases.js';
 import type { DiscoveryVariant } from './resources/resource-encoder.js';
-import { AnswerPace } from './stream/answer-pace.js';
 import type { ProxyMessages } from './stream/proxy-messages.js';
 import type { DiscoveryMessage } from './stream/proxy-request.js';
 import { ProxyStream } from './stream/proxy-stream.js';
@@ -147,5 +153,26 @@ export class ProxyServer {
       resources.secrets.close();
       proxyStream.close();
     }
+  }
+}
+
+/** A busy mesh changes less often; a proxy that is slowed down gets several changes in one answer. */
+const MESSAGES = { perSecondMax: 100, atOnceMax: 500 };
+/** Each rejection is shown to operators, which costs the ensemble a write. */
+const REJECTIONS = { perSecondMax: 1, atOnceMax: 10 };
+
+const STREAM = 'stream';
+
+/**
+ * How fast the messages of one proxy are taken. One that asks or rejects in a loop is read more slowly; its stream stays open, and no other proxy
+ * waits for it. Time comes from outside.
+ */
+export class AnswerPace {
+  readonly #messages = new RateLimiter(MESSAGES.perSecondMax, MESSAGES.atOnceMax);
+  readonly #rejections = new RateLimiter(REJECTIONS.perSecondMax, REJECTIONS.atOnceMax);
+
+  /** Returns 0 when the message may be handled, or how many milliseconds to wait before the next try. */
+  take({ errorDetail }: Pick<DiscoveryMessage, 'errorDetail'>, nowMs: number): number {
+    return (errorDetail ? this.#rejections : this.#messages).take(STREAM, nowMs);
   }
 }

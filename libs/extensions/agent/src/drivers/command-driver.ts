@@ -1,9 +1,12 @@
 import type { Holdings, Lifecycle, Position, Standbys, Upstream } from '@corral/failover';
 import { parseAddress } from '@corral/run';
+import { IsDefined, readSection } from '@corral/server-kit';
+import type { SectionReader } from '../agent-settings.js';
 import type { Driver, DriverContext } from '../driver.js';
+import { IsCommand } from '../settings-file.js';
 import { requireProgram, runTool, type Tool } from '../tools/run-tool.js';
 
-export const STEPS = ['promote', 'demote', 'detach', 'rejoin', 'follow', 'inspect', 'setStandbys'] as const;
+const STEPS = ['promote', 'demote', 'detach', 'rejoin', 'follow', 'inspect', 'setStandbys'] as const;
 
 type Command = readonly string[];
 
@@ -73,3 +76,22 @@ function holdingsIn(output: string): Holdings {
     `command.detach printed "${output.slice(0, 100)}"; expected "TIMELINE OFFSET", "unknown" or "complete"`,
   );
 }
+
+class CommandSettings {
+  @IsDefined() @IsCommand promote!: string[];
+  @IsDefined() @IsCommand demote!: string[];
+  @IsCommand detach?: string[];
+  @IsCommand rejoin?: string[];
+  @IsCommand follow?: string[];
+  @IsCommand inspect?: string[];
+  @IsCommand setStandbys?: string[];
+}
+
+export const readCommand: SectionReader = (given, file, { synchronousCount }) => {
+  const settings = readSection(new CommandSettings(), given, 'command', file.problems);
+  for (const step of synchronousCount > 0 ? (['detach', 'follow', 'inspect', 'setStandbys'] as const) : []) {
+    if (settings[step] === undefined) file.fail(`command.${step}`, 'is required if synchronousCount is above 0');
+  }
+  const commands = Object.fromEntries(STEPS.map((step) => [step, file.command(settings[step])]));
+  return (context) => commandDriver({ ...commands, directory: file.directory } as CommandOptions, context);
+};

@@ -1,10 +1,10 @@
 import { ProblemError } from '@corral/api';
 import { invalidField, type RateClass, type Subject } from '@corral/api/internal';
+import { hostIn } from '@corral/registry/internal';
 import { ANONYMOUS, authorize, type Caller, type Requester } from '@corral/serving';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
+import { isIP, type Socket } from 'node:net';
 import type { Answer } from './answer.js';
-import { callerAddressOf } from './forwarded-address.js';
 
 const NO_QUERY = new URLSearchParams();
 const NO_BYTES = Buffer.alloc(0);
@@ -186,4 +186,25 @@ export class ConsulCall {
     }
     response.end(body.length === 0 ? undefined : body);
   }
+}
+
+const plain = (address: string): string => address.replace(/^::ffff:/i, '');
+
+/**
+ * Returns the address of a request's caller. Each proxy appends the address of its own peer to `X-Forwarded-For`, and the caller may have
+ * written anything before that. So the list is read from its end, and only for as long as its entries come from trusted proxies.
+ */
+function callerAddressOf(
+  { headers, socket }: IncomingMessage,
+  proxies: Pick<Set<string>, 'has'> | undefined,
+): string {
+  let address = plain(socket.remoteAddress ?? '');
+  const forwarded = proxies && (headers['x-forwarded-for'] as string | undefined);
+  for (const entry of forwarded?.split(',').reverse() ?? []) {
+    // Some proxies add the port.
+    const next = plain(isIP(entry.trim()) === 0 ? hostIn(entry.trim())! : entry.trim());
+    if (isIP(address) === 0 || !proxies!.has(address) || isIP(next) === 0) break;
+    address = next;
+  }
+  return address;
 }

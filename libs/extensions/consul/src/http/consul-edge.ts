@@ -1,12 +1,12 @@
 import { ProblemError } from '@corral/api';
 import { invalidField } from '@corral/api/internal';
+import { NAME_PATTERN } from '@corral/live-config/internal';
 import { HostClock } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ConsulPlatform } from '../platform.js';
 import { jsonAnswer, NotServedError, textAnswer } from './answer.js';
 import { ConsulCall, WatcherGoneError } from './consul-call.js';
-import { credentialsOf } from './credentials.js';
 import { findRoute, type Route } from './router.js';
 
 /** The injection token of the routes. */
@@ -113,4 +113,22 @@ function readBody(request: IncomingMessage, bytesMax: number): Promise<Buffer> {
     request.on('end', () => resolve(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)));
     request.on('error', () => reject(new WatcherGoneError()));
   });
+}
+
+interface Credentials {
+  /** As the value of an `Authorization` header. */
+  readonly authorization: string | undefined;
+  readonly nodeName: string | undefined;
+}
+
+/** Every client can send a token, and few can send a header, so `TOKEN@NAME` names the caller's host. @throws ProblemError */
+function credentialsOf({ query, request: { headers } }: ConsulCall): Credentials {
+  const bearer = headers.authorization?.match(/^Bearer +(.*)$/i)?.[1];
+  const given = [query.get('token'), headers['x-consul-token'] as string | undefined, bearer].find(Boolean) ?? '';
+  const at = given.indexOf('@');
+  const token = at < 0 ? given : given.slice(0, at);
+  const nodeName = at < 0 ? (headers['x-corral-node'] as string | undefined) : given.slice(at + 1);
+  if (nodeName !== undefined && !NAME_PATTERN.test(nodeName))
+    throw invalidField('the node name', 'must be 1 to 128 letters, digits, dots, dashes and underscores');
+  return { authorization: token === '' ? undefined : `Bearer ${token}`, nodeName };
 }

@@ -1,24 +1,166 @@
 import { anyGrant } from '@corral/api/internal';
 import type { Scope } from '@corral/live-config';
-import { type Caller, mayDo, onceForEach } from '@corral/serving';
+import { type Caller, type ChangeListener, ChangeSignal, mayDo, numbersOf, onceForEach } from '@corral/serving';
+import { keepTrying } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import type { ConsulCall } from '../http/consul-call.js';
 import { LOOSE_APPLICATION, namespaceOfKey, ROOT_SCOPE } from '../keys/key-place.js';
-import { ConsulPlatform, Ensemble, type FeedTarget } from '../platform.js';
+import { ConsulPlatform, Ensemble, type FeedTarget, type SubscriberFeed } from '../platform.js';
+import { sharedBarrier } from '../queries/barrier.js';
 import { BlockingQueries, indexSeenBy } from '../queries/blocking-queries.js';
 import { EVERYTHING, type ViewDefinition } from '../queries/derived-views.js';
-import type { Indexed } from '../queries/indexed-view.js';
-import { ApplicationView } from './application-view.js';
-import { ContextSeries } from './context-series.js';
+import type { Indexed, IndexedView } from '../queries/indexed-view.js';
 import type { KeysState } from './indexes/key-history.js';
 import { emptyIndex, zxidOfIndex } from './indexes/key-indexes.js';
 import { KvQuery, type KvSource } from './kv-query.js';
 import { type KvRequest, readKvRequest } from './kv-request.js';
 import { type KvResult, resultAcross, resultReader } from './kv-results.js';
 import { type Poll, PollingSubscribers } from './polling-subscribers.js';
-import { PrefixSource, type ScopeList } from './prefix-source.js';
 import { masksSecrets, ReleaseLoader } from './release-loader.js';
 import { ScopeTree, type VersionedScope } from './scope-tree.js';
+
+const RETRY_MS = 1_000;
+
+/** Holds the keys of one scope, at the release that a feed shows. */
+class ApplicationView {
+  readonly changes = new ChangeSignal();
+  #state: KeysState | undefined;
+  #revision: string | undefined;
+  #following: AbortController | undefined;
+  #hasEnded = false;
+
+  constructor(
+    private readonly ensemble: Ensemble,
+    private readonly feed: SubscriberFeed,
+    private readonly loader: ReleaseLoader,
+    private readonly target: { readonly scope: Scope; readonly isMasked: boolean },
+  ) {
+    const ended = new Promise<void>((resolve) => {
+      const end = (): void => {
+        this.#hasEnded = true;
+        resolve();
+      };
+      feed.onChange({ changed: () => this.#follow(), ended: end });
+    });
+    loader.retain(target.scope, ended);
+  }
+
+  /** The revision names the releases of the application and of the defaults that `read` shows. */
+  get revision(): string {
+    return this.#revision!;
+  }
+
+  read(): KeysState {
+    return this.#state!;
+  }
+
+  /**
+   * Returns a promise that a read must await if the view is behind its feed. While the ensemble is unreachable, the last loaded release is
+   * served.
+   */
+  loading(): Promise<void> | undefined {
+    if (this.#revision === this.feed.event!.revision) return undefined;
+    return this.#revision === undefined || this.ensemble.isConnected ? this.#update() : undefined;
+  }
+
+  /** Resolves when the view shows all that the ensemble had acknowledged before the call. */
+  readonly catchUp = sharedBarrier(async () => {
+    await this.ensemble.client.sync('/', { signal: this.ensemble.deadline() });
+    await this.ensemble.within(this.feed.reread());
+    await this.#update();
+  });
+
+  /**
+   * Updates the view after a change, and retries on failure for the sake of blocking queries. Other reads report the failure themselves.
+   */
+  #follow(): void {
+    this.#following?.abort('replaced');
+    const { signal } = (this.#following = new AbortController());
+    const timers = this.ensemble.clock.background;
+    void keepTrying({ timers, signal, pauseMs: RETRY_MS, isFinal: () => this.#hasEnded }, this.#update);
+  }
+
+  readonly #update = sharedBarrier(async () => {
+    while (this.#revision !== this.feed.event!.revision) {
+      const { revision } = this.feed.event!;
+      this.#state = await this.loader.load(this.target.scope, numbersOf(revision), this.target.isMasked);
+      this.#revision = revision;
+      this.changes.wake();
+    }
+  });
+}
+
+type ScopeList = Indexed<readonly VersionedScope[]>;
+
+/** The source of a list whose keys may be in several scopes. It reads them again whenever one of the scopes has changed. */
+class PrefixSource implements KvSource {
+  #loaded: { readonly scopes: ScopeList; readonly result: KvResult } | undefined;
+
+  constructor(
+    private readonly view: IndexedView<readonly VersionedScope[]>,
+    private readonly load: (scopes: ScopeList) => Promise<KvResult>,
+  ) {}
+
+  /** The result exists only after `refresh` has resolved. */
+  result(): KvResult {
+    return this.#loaded!.result;
+  }
+
+  async refresh(): Promise<void> {
+    const scopes = this.view.read();
+    if (scopes === this.#loaded?.scopes) return;
+    const result = await this.load(scopes);
+    // Loads may overtake each other, and a result must never be replaced by an older one.
+    if (this.#loaded === undefined || BigInt(scopes.index) > BigInt(this.#loaded.scopes.index))
+      this.#loaded = { scopes, result };
+  }
+
+  async catchUp(): Promise<void> {
+    await this.view.catchUp();
+    await this.refresh();
+  }
+
+  listen({ changed, ended }: ChangeListener): () => void {
+    const follow = (): void => void this.refresh().then(changed, ended);
+    // A scope may have changed while the first result was being loaded.
+    follow();
+    return this.view.changes.listen({ changed: follow, ended });
+  }
+}
+
+/** The longest pause between two reads of one series. */
+const GAP_MS_MAX = 1_000;
+
+interface Series<State> {
+  readonly source: WeakRef<object>;
+  readonly state: State;
+  readonly contexts: Set<string>;
+  readAtMs: number;
+}
+
+/**
+ * Spring loads the contexts of an application with one request each, so a release between two of them would give it half of each.
+ * Quick reads of different contexts on one connection therefore get the release of the first. Its index then ends the next wait at once.
+ */
+class ContextSeries<State> {
+  readonly #byConnection = new WeakMap<object, Series<State>>();
+
+  read(connection: object, source: { read(): State }, context: string, nowMs: number): State {
+    let series = this.#byConnection.get(connection);
+    if (series?.source.deref() !== source || series.contexts.has(context) || nowMs - series.readAtMs > GAP_MS_MAX) {
+      series = { source: new WeakRef(source), state: source.read(), contexts: new Set(), readAtMs: nowMs };
+      this.#byConnection.set(connection, series);
+    }
+    series.contexts.add(context);
+    series.readAtMs = nowMs;
+    return series.state;
+  }
+
+  /** After any other read, the connection may know a newer release. */
+  end(connection: object): void {
+    this.#byConnection.delete(connection);
+  }
+}
 
 /**
  * A wait on a shared context ends after this time. Spring polls its contexts in turn, and must return to its own before it counts as a lost

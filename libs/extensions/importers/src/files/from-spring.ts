@@ -3,8 +3,6 @@ import { posix } from 'node:path';
 import { ImportError } from '../import-error.js';
 import { mergedValues } from './effective-values.js';
 import { applicationOf, SHARED, type SourceFile } from './imported-document.js';
-import { matches, profilesIn } from './profile-expression.js';
-import { type FolderEntry, inferSearchPaths, type Location, locationOf } from './search-paths.js';
 import { noteOn, type Part, some, type Source } from './source.js';
 import { type SpringDocument, springDocuments } from './spring-documents.js';
 import { isUsualProfile, type Place, placeAmong, placesOf } from './spring-names.js';
@@ -200,4 +198,103 @@ function checkDefaultProfile(parts: readonly SpringPart[], served: Source['serve
         'Let those applications subscribe with the profile default, and pass --keep-default-profile',
     );
   }
+}
+
+const tokensOf = (expression: string): string[] => expression.match(/[()&|!]|[^()&|!\s]+/gu) ?? [];
+
+/** The profiles that an expression such as `dev | test` names. */
+const profilesIn = (expression: string): string[] =>
+  tokensOf(expression).filter((token) => !'()&|!'.includes(token));
+
+/** Whether one of Spring's profile expressions holds. @throws ImportError if it is malformed */
+function matches(expression: string, active: readonly string[]): boolean {
+  const tokens = tokensOf(expression);
+  const fail = (): never => {
+    throw new ImportError(`"${expression}" is not a profile expression`);
+  };
+  const operand = (): boolean => {
+    const token = tokens.shift() ?? fail();
+    if (token === '!') return !operand();
+    if (token !== '(') return '&|)'.includes(token) ? fail() : active.includes(token);
+    const inner = sequence();
+    return tokens.shift() === ')' ? inner : fail();
+  };
+  // Spring does not let `&` and `|` mix without parentheses.
+  const sequence = (): boolean => {
+    const operands = [operand()];
+    const [operator] = tokens;
+    while ((operator === '&' || operator === '|') && tokens[0] === operator) {
+      tokens.shift();
+      operands.push(operand());
+    }
+    return operator === '&' ? operands.every(Boolean) : operands.some(Boolean);
+  };
+  const result = sequence();
+  return tokens.length === 0 ? result : fail();
+}
+
+// The folders in which a Spring Cloud Config server looks: its root, and then its `search-paths`.
+
+/** A folder that the server searches. */
+interface Location {
+  /** Of its search path; a later one overrides an earlier one. */
+  readonly rank: number;
+  /** Set if it is searched only for this application, or only for this profile. */
+  readonly application?: string | undefined;
+  readonly profile?: string | undefined;
+}
+
+/** A file by its folder, which is empty for the root, and its name without the ending. */
+interface FolderEntry {
+  readonly folder: string;
+  readonly stem: string;
+}
+
+/** The search paths that the files allow only one reading of. @throws ImportError if there are several */
+function inferSearchPaths(entries: readonly FolderEntry[]): string[] {
+  const nested = entries.filter(({ folder }) => folder !== '');
+  const folders = [...new Set(nested.map(({ folder }) => folder))];
+  if (folders.length === 0) return [];
+  const nameOf = (folder: string): string => folder.slice(folder.lastIndexOf('/') + 1);
+  if (!folders.map(nameOf).some(isUsualProfile)) {
+    if (nested.every(({ folder, stem }) => placeAmong(stem, [nameOf(folder)]) !== undefined)) {
+      return [...new Set(folders.map((folder) => `${folder.slice(0, -nameOf(folder).length)}{application}`))];
+    }
+    const homes = new Map(entries.map(({ folder, stem }) => [stem, folder]));
+    const isOnlyHome = ({ folder, stem }: FolderEntry): boolean => homes.get(stem) === folder;
+    // The folders only group the applications.
+    if (entries.every(isOnlyHome) && nested.every(({ stem }) => placeAmong(stem, []) === undefined)) return folders;
+  }
+  throw new ImportError(
+    `cannot tell how the server searches the folders ${some(folders)}; pass its setting, such as --search-paths '{application}', '{profile}' or '*'`,
+  );
+}
+
+/** Where a folder stands among the search paths; nothing if it is not searched. `isApplication` decides if either placeholder fits. */
+function locationOf(
+  folder: string,
+  searchPaths: readonly string[],
+  isApplication: (name: string) => boolean,
+): Location | undefined {
+  const found = ['', ...searchPaths].flatMap((path, rank): Location[] => {
+    const match = patternOf(path).exec(folder);
+    return match === null ? [] : [{ rank, ...match.groups }];
+  });
+  const fits = ({ application, profile }: Location): boolean =>
+    (application === undefined || isApplication(application)) && (profile === undefined || !isApplication(profile));
+  return found.find(fits) ?? found[0];
+}
+
+function patternOf(searchPath: string): RegExp {
+  const seen = new Set<string>();
+  const source = searchPath
+    .replace(/^\.?\/+|^\.$|\/+$/gu, '')
+    .replace(/\{(application|profile)\}|\*\*?|[^\w/]/gu, (token, name?: string) => {
+      if (name === undefined)
+        return { '*': '[^/]*', '**': '.*' }[token] ?? `\\u{${token.codePointAt(0)!.toString(16)}}`;
+      if (seen.has(name)) return `\\k<${name}>`;
+      seen.add(name);
+      return `(?<${name}>[^/]+)`;
+    });
+  return new RegExp(`^${source}$`, 'u');
 }

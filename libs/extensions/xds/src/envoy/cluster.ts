@@ -1,9 +1,7 @@
-import type { BalancingPolicy, CircuitLimits, EjectionPolicy, ServiceTraffic } from '@corral/mesh';
+import type { BalancingPolicy, CircuitLimits, EjectionPolicy, ServiceTraffic, TlsPolicy } from '@corral/mesh';
 import { clusterTarget, endpointsName, mixedName } from './cluster-name.js';
-import { anyOf, duration, emptyAny, FROM_THIS_SERVER, given, type Message, wrapped } from './messages.js';
+import { anyOf, duration, emptyAny, FROM_THIS_SERVER, given, type Message, type Reader, wrapped } from './messages.js';
 import { clientSocket, UNMIGRATED_MARK } from './mutual-tls.js';
-import type { Reader } from './reader.js';
-import { transportSocket } from './tls.js';
 
 const CONNECT_TIMEOUT_MS = 5_000;
 /**
@@ -105,4 +103,39 @@ function outlierDetection(policy: EjectionPolicy): Message {
     maxEjectionTime: duration(Math.max(maxMs, baseMs)),
     maxEjectionPercent: { value: Math.round(shareMax * 100) },
   };
+}
+
+const CONTEXT = 'envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext';
+
+/** TLS from a proxy to the instances. Envoy reads files; gRPC asks a certificate provider of its bootstrap file. */
+function transportSocket(tls: TlsPolicy, reader: Reader): Message {
+  const commonTlsContext = reader === 'envoy' ? fromFiles(tls) : fromProvider(tls);
+  return {
+    name: 'envoy.transport_sockets.tls',
+    typedConfig: anyOf(CONTEXT, given({ sni: tls.serverName, commonTlsContext })),
+  };
+}
+
+function fromFiles({ caFile, certificateFile, keyFile, names }: TlsPolicy): Message {
+  const matchTypedSubjectAltNames = names?.map((exact) => ({ sanType: 'DNS', matcher: { exact } }));
+  return given({
+    // As a client, Envoy stops at TLS 1.2 by default. gRPC rejects this field.
+    tlsParams: { tlsMaximumProtocolVersion: 'TLSv1_3' },
+    validationContext:
+      caFile === undefined ? undefined : given({ trustedCa: { filename: caFile }, matchTypedSubjectAltNames }),
+    tlsCertificates:
+      certificateFile === undefined
+        ? undefined
+        : [{ certificateChain: { filename: certificateFile }, privateKey: { filename: keyFile } }],
+  });
+}
+
+function fromProvider({ certificateFile, certificateProvider = 'default', names }: TlsPolicy): Message {
+  const provider = { instanceName: certificateProvider };
+  // gRPC ignores the typed matchers (gRFC A29), and without matchers accepts every certificate of the CA.
+  const matchSubjectAltNames = names?.map((exact) => ({ exact }));
+  return given({
+    validationContext: given({ caCertificateProviderInstance: provider, matchSubjectAltNames }),
+    tlsCertificateProviderInstance: certificateFile === undefined ? undefined : provider,
+  });
 }

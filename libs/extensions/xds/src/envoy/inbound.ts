@@ -1,14 +1,21 @@
 /** The resources with which a service accepts calls: through its sidecar, or as a proxyless gRPC server. */
 
-import { type AccessRule, ANY_SERVICE, forConnections, hasRules, type InboundPolicy } from '@corral/mesh';
-import { auditLog } from './audit-log.js';
+import {
+  type AccessRule,
+  ANY_SERVICE,
+  CANONICAL_PATH,
+  forConnections,
+  hasRules,
+  type InboundPolicy,
+  methodsOf,
+  pathMatchers,
+} from '@corral/mesh';
 import { cluster } from './cluster.js';
 import { loadAssignment } from './endpoints.js';
 import { connectionManagerFilter, type ListenAddress, ROUTER, socketAddress, TRANSPARENT } from './listener.js';
-import { anyOf, duration, emptyAny, FROM_THIS_SERVER, type Message } from './messages.js';
+import { anyOf, duration, emptyAny, FROM_THIS_SERVER, given, type Message, type Reader } from './messages.js';
 import { grpcServerSocket, identityMatcher, sidecarSocket } from './mutual-tls.js';
-import { otherIdentitiesMatcher } from './other-identities.js';
-import { rbacRules } from './rbac.js';
+import { regexOf } from './route.js';
 import { tcpProxyFilter } from './tcp.js';
 
 /** Where a sidecar accepts calls, and where it forwards them. */
@@ -175,4 +182,95 @@ export function grpcServerListener(
     address: socketAddress(address),
     filterChains: [{ name: 'mtls', filters: [filter], transportSocket: grpcServerSocket() }],
   };
+}
+
+/** An `AccessLog` with a line on standard error for each call that the RBAC filter of this name would deny in audit mode. */
+function auditLog(filter: string, details: string): Message {
+  const line = `%START_TIME% audit: would deny caller=%DOWNSTREAM_PEER_URI_SAN% address=%DOWNSTREAM_DIRECT_REMOTE_ADDRESS%${details}\n`;
+  const matcher = { filter, path: [{ key: 'shadow_engine_result' }], value: { stringMatch: { exact: 'denied' } } };
+  return {
+    name: 'envoy.access_loggers.stderr',
+    filter: { metadataFilter: { matcher, matchIfKeyNotFound: { value: false } } },
+    typedConfig: anyOf('envoy.extensions.access_loggers.stream.v3.StderrAccessLog', {
+      logFormat: { textFormatSource: { inlineString: line } },
+    }),
+  };
+}
+
+/** Keeps the pattern far below RE2's memory limit, at which Envoy would reject the listener and keep the previous rules. */
+const NAMES_LENGTH_MAX = 10_000;
+
+const literal = (text: string): string => text.replaceAll(/[.-]/g, '\\$&');
+
+/** A `StringMatcher` for the SPIFFE ids of all services but these. If there are too many for a pattern, it matches those too. */
+function otherIdentitiesMatcher(trustDomain: string, services: readonly string[]): Message {
+  const names = [...new Set(services)].sort();
+  if (names.length === 0 || names.join('').length > NAMES_LENGTH_MAX) return identityMatcher(trustDomain);
+  return { safeRegex: regexOf(`spiffe://${literal(trustDomain)}/service/${anyBut(names)}`, 'envoy') };
+}
+
+/** RE2 has no lookahead, so the pattern follows the names character by character, and matches wherever a text departs from them. */
+function anyBut(names: readonly string[]): string {
+  const initials = [...new Set(names.flatMap((name) => name[0] ?? []))];
+  if (initials.length === 0) return '.+';
+  const branches = initials.map((initial) => {
+    const rests = names.filter((name) => name.startsWith(initial)).map((name) => name.slice(1));
+    return literal(initial) + anyBut(rests);
+  });
+  return `(?:[^${literal(initials.join(''))}].*|${branches.join('|')}${names.includes('') ? '' : '|'})`;
+}
+
+// Authorization rules as Envoy's RBAC, which gRPC servers implement too. `decideAccess` must decide alike.
+
+/** What the conditions of a filter depend on besides the rules. */
+interface RbacContext {
+  readonly trustDomain: string;
+  readonly reader: Reader;
+}
+
+const ANY: Message = { any: true };
+const not = (notId: Message): Message => ({ notId });
+const every = (ids: readonly Message[]): Message => (ids.length === 0 ? ANY : { andIds: { ids } });
+const some = (ids: readonly Message[]): Message => (ids.length === 0 ? not(ANY) : { orIds: { ids } });
+
+/** The fields of an RBAC filter. All rules form one condition, so that audit mode counts each request once. */
+function rbacRules(policy: InboundPolicy, context: RbacContext): Message {
+  const byRules = hasRules(policy) ? [permitted(policy, context)] : [];
+  // Plaintext connections outlive the switch to strict mode, and a gRPC server may have a plaintext port.
+  const byMode = policy.mtls === 'strict' ? [identified(context)] : [];
+  return given({
+    rules: allowing(every(policy.audit ? byMode : [...byMode, ...byRules])),
+    shadowRules: policy.audit && context.reader === 'envoy' ? allowing(every(byRules)) : undefined,
+  });
+}
+
+function allowing(principal: Message): Message {
+  return { action: 'ALLOW', policies: { corral: { permissions: [ANY], principals: [principal] } } };
+}
+
+function permitted({ allow, deny }: InboundPolicy, context: RbacContext): Message {
+  return every([
+    ...deny.map((rule) => not(matching(rule, 'deny', context))),
+    ...(allow === undefined ? [] : [some(allow.map((rule) => matching(rule, 'allow', context)))]),
+  ]);
+}
+
+function matching(rule: AccessRule, action: 'allow' | 'deny', context: RbacContext): Message {
+  const { from = [], paths, plaintext = false } = rule;
+  const methods = methodsOf(rule, action);
+  const callers = from.map((caller) => identified(context, caller === ANY_SERVICE ? undefined : caller));
+  const conditions = [some(action === 'deny' || plaintext ? [...callers, not(identified(context))] : callers)];
+  if (methods !== undefined) {
+    conditions.push(some(methods.map((exact) => ({ header: { name: ':method', stringMatch: { exact } } }))));
+  }
+  if (paths !== undefined) {
+    const named = some(paths.flatMap((path) => pathMatchers(path, action)).map((path) => ({ urlPath: { path } })));
+    const canonical = { urlPath: { path: { safeRegex: regexOf(CANONICAL_PATH, context.reader) } } };
+    conditions.push(action === 'allow' ? every([named, canonical]) : some([named, not(canonical)]));
+  }
+  return every(conditions);
+}
+
+function identified({ trustDomain }: RbacContext, service?: string): Message {
+  return { authenticated: { principalName: identityMatcher(trustDomain, service) } };
 }

@@ -37,3 +37,6 @@ export const FROM_THIS_SERVER: Message = { ads: {}, resourceApiVersion: 'V3' };
 export function given(message: Message): Message {
   return Object.fromEntries(Object.entries(message).filter(([, value]) => value !== undefined));
 }
+
+/** Who reads a resource: Envoy, or a program with proxyless gRPC, which rejects what it does not implement. */
+export type Reader = 'envoy' | 'grpc';

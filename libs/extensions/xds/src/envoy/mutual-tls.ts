@@ -1,5 +1,4 @@
-import { anyOf, FROM_THIS_SERVER, given, type Message } from './messages.js';
-import type { Reader } from './reader.js';
+import { anyOf, FROM_THIS_SERVER, given, type Message, type Reader } from './messages.js';
 
 const IDENTITY_SECRET = 'corral:identity';
 const TRUST_SECRET = 'corral:trust';

@@ -1,6 +1,6 @@
 import type { ServiceTraffic } from '@corral/mesh';
 import { expect, it } from '@jest/globals';
-import { clusterNames } from './cluster-list.js';
+import { clusterNames } from '../resources/mesh-release.js';
 import { clusterName, clusterTarget, endpointsName, mixedName } from './cluster-name.js';
 import { routesOf } from './route.js';
 

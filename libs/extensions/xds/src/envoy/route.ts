@@ -8,8 +8,7 @@ import type {
   ServiceTraffic,
 } from '@corral/mesh';
 import { clusterName, mutualTlsName } from './cluster-name.js';
-import { anyOf, duration, emptyAny, fraction, given, type Message } from './messages.js';
-import type { Reader } from './reader.js';
+import { anyOf, duration, emptyAny, fraction, given, type Message, type Reader } from './messages.js';
 
 /** The name of the filter that adds faults, in listeners and in routes. */
 export const FAULT_FILTER = 'envoy.filters.http.fault';

@@ -6,7 +6,7 @@ import {
   type SubscriberRegistration,
 } from '@corral/serving';
 import { keepTrying, type RetryPolicy, untilAborted } from '@corral/timing';
-import type { Reader } from '../envoy/reader.js';
+import type { Reader } from '../envoy/messages.js';
 import type { XdsPlatform } from '../platform.js';
 import type { ProxySecrets } from './proxy-secrets.js';
 import type { Proxy } from './proxy.js';

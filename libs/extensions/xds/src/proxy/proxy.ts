@@ -1,8 +1,8 @@
 import { invalidField, NAME } from '@corral/api/internal';
+import { isIP } from 'node:net';
 import type { Inbound } from '../envoy/inbound.js';
 import type { ListenAddress, OutboundAddress } from '../envoy/listener.js';
-import type { Reader } from '../envoy/reader.js';
-import { checkedAddress, checkedPort, type Struct, type StructValue, TEXT_LENGTH_MAX } from './node-metadata.js';
+import type { Reader } from '../envoy/messages.js';
 
 /** `envoy.config.core.v3.Node` */
 export interface NodeMessage {
@@ -147,4 +147,31 @@ function upstreamsOf(list: StructValue | undefined): readonly Upstream[] {
   });
   if (new Set(upstreams.map(({ port }) => port)).size === upstreams.length) return upstreams;
   throw invalidField('node.metadata.upstreams', 'must name each port once');
+}
+
+/** A value of `google.protobuf.Struct`, as far as proxies are asked for it. */
+interface StructValue {
+  readonly stringValue?: string;
+  readonly numberValue?: number;
+  readonly boolValue?: boolean;
+  readonly structValue?: Struct | null;
+  readonly listValue?: { readonly values?: readonly StructValue[] } | null;
+}
+
+interface Struct {
+  readonly fields?: Readonly<Record<string, StructValue>>;
+}
+
+const TEXT_LENGTH_MAX = 255;
+
+/** The scope of an IPv6 address, after `%`, may have any length. @throws ProblemError */
+function checkedAddress(field: string, address = ''): string {
+  if (isIP(address) !== 0 && address.length <= TEXT_LENGTH_MAX) return address;
+  throw invalidField(`node.metadata.${field}`, 'must be an IP address');
+}
+
+/** @throws ProblemError */
+function checkedPort(field: string, port = 0): number {
+  if (Number.isInteger(port) && port > 0 && port < 65_536) return port;
+  throw invalidField(`node.metadata.${field}`, `must be a port from 1 to 65535, not ${port}`);
 }

@@ -1,5 +1,5 @@
 import type { AccessRule, MtlsMode } from '@corral/mesh';
-import type { Reader } from '../envoy/reader.js';
+import type { Reader } from '../envoy/messages.js';
 import type { ProxyProcess } from '../proxy/proxy.js';
 
 /** A connected proxy. */

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { AnswerPace } from './answer-pace.js';
+import { AnswerPace } from '../proxy-server.js';
 
 const REJECTED = { errorDetail: { message: 'no such file' } };
 

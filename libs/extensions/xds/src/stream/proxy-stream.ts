@@ -1,6 +1,7 @@
 import { invalidField } from '@corral/api/internal';
 import type { HostClock } from '@corral/timing';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
+import { createHash } from 'node:crypto';
 import type { GroupListener } from '../endpoints/mesh-groups.js';
 import type { MeshServices, ServicesListener } from '../endpoints/mesh-services.js';
 import type { ConfigFeed } from '../platform.js';
@@ -8,9 +9,9 @@ import type { ProxyResources } from '../proxy/proxy-resources.js';
 import type { ProxyReport } from '../proxy/proxy-subscriber.js';
 import type { Proxy } from '../proxy/proxy.js';
 import type { MeshReleases } from '../resources/mesh-releases.js';
-import type { DiscoveryVariant, EncodedResource } from '../resources/resource-encoder.js';
-import { ProxySession } from '../sessions/proxy-session.js';
-import { encodeEmptyAnswer, encodeProxyAnswer } from './answer-encoder.js';
+import { type DiscoveryVariant, encodeAnswer, type EncodedResource } from '../resources/resource-encoder.js';
+import { type ProxyAnswer, ProxySession } from '../sessions/proxy-session.js';
+import { typeUrlOf } from '../sessions/resource-type.js';
 import { type DiscoveryMessage, proxyRequest } from './proxy-request.js';
 
 /** What a stream is made with. */
@@ -169,4 +170,32 @@ export class ProxyStream implements ServicesListener, GroupListener {
     this.#isPaused = false;
     this.#send();
   };
+}
+
+const VERSION_LENGTH = 16;
+
+/** An answer as bytes: the encoded resources one after the other, then what is this proxy's own. Protobuf merges such parts. */
+function encodeProxyAnswer(variant: DiscoveryVariant, answer: ProxyAnswer<EncodedResource>): Buffer {
+  const { nonce, removed, resources, type } = answer;
+  const version = versionOf(resources);
+  const own =
+    variant === 'incremental'
+      ? { systemVersionInfo: version, typeUrl: typeUrlOf(type), nonce, removedResources: removed }
+      : { versionInfo: version, typeUrl: typeUrlOf(type), nonce };
+  return Buffer.concat([...resources.map((resource) => resource.partOf(variant)), encodeAnswer(variant, own)]);
+}
+
+/** The answer to a question for a kind of resource that there is none of here. */
+function encodeEmptyAnswer(variant: DiscoveryVariant, typeUrl: string): Buffer {
+  return encodeAnswer(variant, { versionInfo: '0', systemVersionInfo: '0', typeUrl, nonce: '0' });
+}
+
+/** Tells answers apart by their contents. */
+function versionOf(resources: readonly EncodedResource[]): string {
+  const [first] = resources;
+  if (first === undefined) return '0';
+  if (resources.length === 1) return first.version;
+  const hash = createHash('sha256');
+  for (const { version } of resources) hash.update(version);
+  return hash.digest('hex').slice(0, VERSION_LENGTH);
 }

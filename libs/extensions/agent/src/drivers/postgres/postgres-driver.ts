@@ -22,10 +22,15 @@ import type { Tool } from '../../tools/run-tool.js';
 import { DiskProbe, whyCannotStore } from '../../tools/storage.js';
 import { configurationErrors, FREE_SEGMENTS_MIN } from './checks/condition.js';
 import { examine } from './checks/examine.js';
-import { Liveness } from './checks/liveness.js';
 import { readConfiguration } from './checks/observation.js';
-import { type Progress, PROGRESS_QUERY, REPLIES_QUERY, WaitObserver } from './checks/progress.js';
-import { observeServer } from './checks/watching.js';
+import {
+  Liveness,
+  observeServer,
+  type Progress,
+  PROGRESS_QUERY,
+  REPLIES_QUERY,
+  WaitObserver,
+} from './checks/progress.js';
 import { whyRecoveryIsPending } from './data/recovery-target.js';
 import type { PostgresOptions } from './options.js';
 import { type Parts, partsOf } from './parts.js';
@@ -38,8 +43,7 @@ import {
   restartStandby,
   shutdownPosition,
 } from './role-changes/detachment.js';
-import { prepareStop } from './role-changes/handover.js';
-import { adoptPrimary, promoteStandby, resumePrimary } from './role-changes/promotion.js';
+import { adoptPrimary, prepareStop, promoteStandby, resumePrimary } from './role-changes/promotion.js';
 import { type Joining, Rejoiner } from './role-changes/rejoin.js';
 import { Configurator } from './settings/configurator.js';
 import { checkSessionLibraries } from './settings/session-libraries.js';

@@ -1,21 +1,22 @@
-import type { Condition, Duty } from '@corral/failover';
+import type { Condition, Duty, Peer } from '@corral/failover';
 import { encodeRecord } from '@corral/primitives';
+import { addressOf } from '@corral/run';
 import { readdirSync, statfsSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { limitAfterLookup } from '../../tools/after-lookup.js';
 import type { ArchiveCommands } from './archive/archive-keeper.js';
 import { isInArchive } from './archive/archive-tools.js';
-import { ownValueOf } from './settings/auto-conf.js';
 import * as judge from './checks/condition.js';
-import { literal } from './server/connections.js';
-import { type Notes, readNotes } from './replication/notes.js';
 import { type Configuration, type Observation, observe, readConfiguration } from './checks/observation.js';
 import type { Parts } from './parts.js';
-import { PeerProbes } from './checks/peer-probes.js';
-import { comparedOf, differenceWarning } from './settings/setting-differences.js';
-import { type Intent, SLOT_SYNC_VERSION } from './settings/settings.js';
-import { SlotKeeper } from './replication/slot-keeper.js';
-import { isStandbySlot, isSubscriberSlot, slotsBeforeSubscribers } from './replication/slot-rules.js';
+import { type Notes, readNotes } from './replication/notes.js';
+import { isStandbySlot, isSubscriberSlot, SlotKeeper, slotsBeforeSubscribers } from './replication/slot-keeper.js';
 import { historyIn } from './replication/timelines.js';
 import { historyName, SEGMENT_NAME, segmentOf, segmentStart } from './replication/wal.js';
+import { type Connections, literal } from './server/connections.js';
+import { ownValueOf } from './settings/auto-conf.js';
+import { comparedOf, differenceWarning } from './settings/setting-differences.js';
+import { type Intent, SLOT_SYNC_VERSION } from './settings/settings.js';
 
 const CONFIGURATION_INTERVAL_MS = 3000;
 const ARCHIVE_PROBE_INTERVAL_MS = 60_000;
@@ -256,3 +257,61 @@ export class Supervisor {
 
 const NO_SLOT_LEFT =
   'it has no free slot to keep WAL for the other members and the archive; raise max_replication_slots';
+
+const INTERVAL_MS = { reachable: 15_000, failing: 2000 };
+const PROBE_MS_MAX = 5000;
+const FIRST_WAIT_MS = 2000;
+
+interface Probe {
+  problem: string | undefined;
+  failures: number;
+  /** Infinite while one runs. */
+  dueAtMs: number;
+}
+
+/** Logs in to the other members as a standby would after a failover: `pg_hba.conf` on a standby matters only once it is promoted. */
+export class PeerProbes {
+  readonly #connections: Connections;
+  #probes = new Map<string, Probe>();
+
+  constructor(connections: Connections) {
+    this.#connections = connections;
+  }
+
+  /** The latest results. It waits briefly for the first one of each member. */
+  async problems(peers: readonly Peer[], signal: AbortSignal): Promise<string[]> {
+    const serving = peers.filter(({ address, isServing }) => isServing && address !== undefined);
+    const firsts: Promise<void>[] = [];
+    const probes = serving.map((peer): [string, Probe] => {
+      const known = this.#probes.get(peer.id);
+      const probe = known ?? { problem: `${peer.id} has not answered a login yet`, failures: 1, dueAtMs: 0 };
+      const running = performance.now() >= probe.dueAtMs ? this.#run(peer, probe) : undefined;
+      if (known === undefined && running !== undefined) firsts.push(running);
+      return [peer.id, probe];
+    });
+    this.#probes = new Map(probes);
+    if (firsts.length > 0)
+      await Promise.race([Promise.all(firsts), delay(FIRST_WAIT_MS, undefined, { signal, ref: false })]);
+    return probes.flatMap(([, { problem }]) => problem ?? []);
+  }
+
+  async #run(peer: Peer, probe: Probe): Promise<void> {
+    const connections = this.#connections;
+    probe.dueAtMs = Infinity;
+    try {
+      const address = addressOf(peer);
+      const ask = (conninfo: string, sql: string): Promise<string> =>
+        limitAfterLookup(address, { timeoutMs: PROBE_MS_MAX }, (limit) =>
+          connections.askMember(conninfo, [sql], limit),
+        );
+      await ask(connections.conninfo(address), 'select');
+      await ask(connections.conninfo(address, { replication: 'true' }), 'IDENTIFY_SYSTEM');
+      Object.assign(probe, { problem: undefined, failures: 0 });
+    } catch (error) {
+      probe.failures += 1;
+      // A member that is just restarting says so itself.
+      if (probe.failures > 1) probe.problem = `it could not replicate from ${peer.id}: ${(error as Error).message}`;
+    }
+    probe.dueAtMs = performance.now() + INTERVAL_MS[probe.failures === 0 ? 'reachable' : 'failing'];
+  }
+}

@@ -11,7 +11,7 @@ import { isRunning } from '../../tools/processes.js';
 import { requireProgram } from '../../tools/run-tool.js';
 import { ConfigFile } from './config-file.js';
 import { NOWHERE, type RedisInfo } from './info.js';
-import { LineageFile } from './lineage-file.js';
+import { LineageFile } from './lineage.js';
 import type { RedisOptions } from './options.js';
 import { addressOfUpstream } from './probe.js';
 import { type Profile, readProfile, SETTINGS, syncsEachWrite } from './profile.js';

@@ -22,9 +22,8 @@ import { ConfigFile } from './config-file.js';
 import { examine, EXAMINE_MS_MAX, explain } from './examine.js';
 import { Follower } from './follower.js';
 import { NOWHERE, type RedisInfo } from './info.js';
-import { durabilityOf, holdingsOf } from './lineage.js';
+import { durabilityOf, holdingsOf, type Lineage } from './lineage.js';
 import { Maintainer } from './maintainer.js';
-import { isInUse, observationOf } from './observation.js';
 import type { RedisOptions } from './options.js';
 import { Predecessors } from './predecessors.js';
 import { addressOfUpstream } from './probe.js';
@@ -266,3 +265,28 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
     this.#server.cli.close();
   }
 }
+
+/**
+ * Describes the state in which an operator has left a running server in maintenance mode. Redis has no timelines, so a primary that was
+ * promoted or restarted by hand gets the number after `timelineMax`, the highest that this host knows. Only a promoted server can tell
+ * where it left the group's history.
+ */
+function observationOf(lineage: Lineage | undefined, info: RedisInfo, timelineMax: number): Observation {
+  if (info.isLoading) return { state: 'stopped' };
+  const holdings = holdingsOf(lineage, info);
+  const holding = typeof holdings === 'string' ? undefined : holdings;
+  const own = holding?.isStray === true || lineage === undefined ? undefined : holding;
+  if (!info.isPrimary) {
+    if (own === undefined && !info.hasKeys && !info.isLinkUp) return { state: 'empty' };
+    return { state: 'standby', position: own, isStreaming: info.isLinkUp };
+  }
+  if (own !== undefined) return { state: 'primary', position: own };
+  if (!isInUse(info)) return { state: 'empty' };
+  return { state: 'primary', position: { timeline: timelineMax + 1, offset: info.offset }, history: holding?.history };
+}
+
+/**
+ * Whether a primary has keys or replicas. The offset alone would let an unused primary tie with one that is in use, because a primary that
+ * never had a replica is at offset 0.
+ */
+const isInUse = ({ hasKeys, replicas }: RedisInfo): boolean => hasKeys || replicas.length > 0;

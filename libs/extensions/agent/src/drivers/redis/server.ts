@@ -1,15 +1,21 @@
-import type { Address } from '@corral/run';
+import { type Address, formatAddress } from '@corral/run';
 import { HostClock, withDeadline } from '@corral/timing';
+import { spawn } from 'node:child_process';
 import { lookup } from 'node:dns/promises';
+import { closeSync, constants, openSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { dirname } from 'node:path';
+import { asUser } from '../../tools/account.js';
 import { isRunning, killWithChildren, waitFor } from '../../tools/processes.js';
+import { environmentOf } from '../../tools/run-tool.js';
+import { createRuntimeDirectory, isLostInReboot } from '../../tools/runtime-directory.js';
 import { whyCannotStore } from '../../tools/storage.js';
+import { ConfigFile } from './config-file.js';
 import { NOWHERE, type RedisInfo } from './info.js';
-import { LineageFile } from './lineage-file.js';
-import { type Lineage, observed } from './lineage.js';
+import { type Lineage, LineageFile, observed } from './lineage.js';
 import type { RedisOptions } from './options.js';
 import { isRefused, RedisCli } from './redis-cli.js';
-import { startServer } from './start-server.js';
+import { serverUserOf } from './server-user.js';
 
 export const SERVER_NAME = /^(redis|valkey)/;
 const KILL_AFTER_MS = 1000;
@@ -170,4 +176,46 @@ export class RedisServer {
     killWithChildren(pid);
     await waitFor(() => !this.isAlive, signal);
   }
+}
+
+const LISTEN_MS_MAX = 10_000;
+/** The agent may be root in a directory that belongs to the server's user. */
+const APPEND = constants.O_WRONLY | constants.O_CREAT | constants.O_APPEND | constants.O_NOFOLLOW;
+
+/** Starts the server read-only, whatever its file says, and resolves when it listens. It outlives the agent. */
+async function startServer(
+  options: RedisOptions,
+  configFile: string,
+  cli: RedisCli,
+  signal: AbortSignal,
+): Promise<void> {
+  const { local, server, stateFile } = options;
+  const config = new ConfigFile(configFile);
+  const { account, finding } = await serverUserOf(options, config);
+  if (finding?.kind === 'error') throw new Error(finding.text);
+  const directories = ['unixsocket', 'pidfile', 'logfile'].map((name) => dirname(config.get(name) ?? ''));
+  // A directory that cannot be created is left to the server, whose own error names it.
+  for (const directory of directories.filter(isLostInReboot))
+    await createRuntimeDirectory(account, directory).catch(() => undefined);
+  const words = [configFile, '--daemonize', 'no', '--replicaof', ...NOWHERE.split(' ')];
+  const tool = asUser(account, { program: server, args: words });
+  const logPath = `${stateFile}.log`;
+  const log = openSync(logPath, APPEND, 0o600);
+  const { args, gid, program, uid } = tool;
+  const env = environmentOf(tool);
+  const cwd = dirname(configFile);
+  const child = spawn(program, args, { cwd, detached: true, env, gid, uid, stdio: ['ignore', log, log] });
+  closeSync(log);
+  child.on('error', () => undefined).unref();
+  const isUp = async (): Promise<boolean> => {
+    if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null)
+      throw new Error(`${server} has ended; see ${logPath}`);
+    return cli.info(signal).then(
+      () => true,
+      (error: unknown) => !isRefused(error),
+    );
+  };
+  if (await waitFor(isUp, signal, LISTEN_MS_MAX)) return;
+  child.kill();
+  throw new Error(`${server} does not listen on ${formatAddress(local)}; check port and bind in ${configFile}`);
 }

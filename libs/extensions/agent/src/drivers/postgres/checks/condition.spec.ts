@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals';
+import { KEEPING_SLOT, slotOf, slotsBeforeSubscribers } from '../replication/slot-keeper.js';
 import {
   foreignSlotWarnings,
   haveFlushed,
@@ -8,7 +9,6 @@ import {
   whySlotsAreMissing,
 } from './condition.js';
 import type { Observation, Sender, Slot } from './observation.js';
-import { KEEPING_SLOT, slotOf, slotsBeforeSubscribers } from '../replication/slot-rules.js';
 
 const STANDBYS = { synchronousCount: 1, acknowledging: ['b', 'c'] };
 const SETTINGS = { synchronous_standby_names: 'ANY 1 ("b", "c")', wal_level: 'logical', max_connections: '200' };

@@ -1,8 +1,6 @@
 /** These functions judge what an observation of a server means for a failover. */
 import type { Standbys } from '@corral/failover';
 import type { Notes } from '../replication/notes.js';
-import type { Configuration, Observation, Sender } from './observation.js';
-import { LIMITS, RECOVERY_TARGETS, safeguardsFor, SLOT_SYNC_VERSION, synchronousNames } from '../settings/settings.js';
 import {
   expiresIdleSlots,
   isStandbySlot,
@@ -10,8 +8,10 @@ import {
   KEEPING_SLOT,
   keptBytesOf,
   serverSlotBytesMax,
-} from '../replication/slot-rules.js';
+} from '../replication/slot-keeper.js';
 import { parseLsn } from '../replication/wal.js';
+import { LIMITS, RECOVERY_TARGETS, safeguardsFor, SLOT_SYNC_VERSION, synchronousNames } from '../settings/settings.js';
+import type { Configuration, Observation, Sender } from './observation.js';
 
 /** A disk must have room for this many WAL segments, because a promotion writes a new segment and a checkpoint. */
 export const FREE_SEGMENTS_MIN = 4;

@@ -1,8 +1,8 @@
 import type { Upstream } from '@corral/failover';
-import { divergedSuffix } from '@corral/run';
-import { appendFileSync, chmodSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { divergedSuffix, readIfExists, renameDurably } from '@corral/run';
+import { appendFileSync, chmodSync, existsSync, lstatSync, readdirSync, readlinkSync, rmSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { checkMayOverwrite, checkRoom, type DriverContext } from '../../../driver.js';
 import { isRunning } from '../../../tools/processes.js';
 import { runTool, type Tool } from '../../../tools/run-tool.js';
@@ -12,15 +12,6 @@ import { historyName, parseLsn } from '../replication/wal.js';
 import type { Connections } from '../server/connections.js';
 import type { PostgresServer } from '../server/server.js';
 import type { DataDirectory } from './data-directory.js';
-import {
-  checkLayout,
-  claimLayout,
-  filesOutside,
-  keepLocalFiles,
-  recordLayout,
-  restoreLocalFiles,
-} from './local-layout.js';
-import { BACKUP_LABEL, type Marker, readMarker, removeMarker, writeMarker } from './rebuild-marker.js';
 
 /** Creates, rewinds and copies a data directory. */
 export class DataBuilder {
@@ -268,4 +259,140 @@ export class DataBuilder {
   async #write(tool: Tool, signal: AbortSignal, onErrorOutput?: (text: string) => void): Promise<void> {
     await runTool(tool, signal, (pid) => this.mark({ stage: 'writing', pid }), onErrorOutput);
   }
+}
+
+// A file beside the data directory that lets a rewind or a copy resume after a crash.
+
+/** `writing`: a tool is changing the files, so they are worthless. `recovering`: they become consistent only with WAL of this timeline. */
+type Marker =
+  | { readonly stage: 'writing'; readonly pid?: number }
+  | { readonly stage: 'recovering'; readonly timeline: number; readonly readsArchive?: boolean };
+
+/** What the directory held when it was marked. Markers of earlier releases lack it. */
+interface Content {
+  readonly identity: string;
+  readonly label: string;
+}
+
+const BACKUP_LABEL = 'corral agent';
+const OWN_LABEL = new RegExp(`^(LABEL: ${BACKUP_LABEL}|BACKUP METHOD: pg_rewind)$`, 'm');
+
+function contentOf(data: DataDirectory): Content {
+  const stat = statSync(data.path('PG_VERSION'), { throwIfNoEntry: false });
+  return {
+    identity: stat === undefined ? '' : `${stat.ino} ${stat.birthtimeMs}`,
+    label: data.read('backup_label') ?? '',
+  };
+}
+
+/** Whether an operator has put a database there since, such as a restored backup. The agent's own tools never start a server. */
+function isReplaced(data: DataDirectory, marked: Content): boolean {
+  if (!data.hasData || !data.has('global', 'pg_control')) return false;
+  const { identity, label } = contentOf(data);
+  if (label !== '') return label !== marked.label && !OWN_LABEL.test(label);
+  return identity !== marked.identity && data.has('postmaster.opts');
+}
+
+function readMarker(data: DataDirectory): Marker | undefined {
+  const text = readIfExists(data.sibling('rebuilding'));
+  const marker = text === undefined ? undefined : (JSON.parse(text) as Marker & { readonly content?: Content });
+  return marker?.content !== undefined && isReplaced(data, marker.content) ? undefined : marker;
+}
+
+function writeMarker(data: DataDirectory, marker: Marker): void {
+  data.writeSibling('rebuilding', JSON.stringify({ ...marker, content: contentOf(data) }));
+}
+
+function removeMarker(data: DataDirectory): void {
+  rmSync(data.sibling('rebuilding'), { force: true });
+}
+
+// What belongs to this host rather than to the database, and has to survive `pg_rewind` and `pg_basebackup`.
+
+const LOCAL_FILE = /\.(conf|crt|crl|key|pem)$|^conf\.d$/;
+const WAL_FILE = /^([\dA-F]{8}|xlogtemp\.|RECOVERY)|^(archive_status|summaries|corral)$/;
+
+const entriesOf = (directory: string): string[] => (existsSync(directory) ? readdirSync(directory) : []);
+
+function targetOf(path: string): string | undefined {
+  const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+  return isLink ? resolve(path, '..', readlinkSync(path)) : undefined;
+}
+
+/** Records where the WAL and the tablespaces of intact data are. */
+function recordLayout(data: DataDirectory): void {
+  const links = entriesOf(data.path('pg_tblspc')).map((oid) => [oid, targetOf(data.path('pg_tblspc', oid))] as const);
+  const tablespaces = links.flatMap(([oid, target]): [string, string][] =>
+    target === undefined ? [] : [[oid, target]],
+  );
+  data.state.update({ walDirectory: targetOf(data.path('pg_wal')), tablespaces: Object.fromEntries(tablespaces) });
+}
+
+const walDirectoryOf = (data: DataDirectory): string | undefined =>
+  data.options.walDirectory ?? data.state.current.walDirectory;
+
+/** The files of the database that are outside its directory. A tablespace's directory may also hold those of other versions. */
+function filesOutside(data: DataDirectory): string[] {
+  const { tablespaces = {}, walDirectory } = data.state.current;
+  const within = (directory: string, own: RegExp): string[] =>
+    entriesOf(directory).flatMap((name) => (own.test(name) ? join(directory, name) : []));
+  return [
+    ...(walDirectory === undefined ? [] : within(walDirectory, WAL_FILE)),
+    ...Object.values(tablespaces).flatMap((directory) => within(directory, new RegExp(`^PG_${data.version}_`))),
+  ];
+}
+
+type Locations = Readonly<Record<string, string>>;
+
+/** This host's directory for each of the primary's tablespaces. */
+function targetsOf(data: DataDirectory, source: Locations): Locations {
+  const own = data.state.current.tablespaces ?? {};
+  return Object.fromEntries(Object.entries(source).map(([oid, location]) => [oid, own[oid] ?? location]));
+}
+
+/** The tools require empty directories. @throws if one has other files than these, which are not the agent's to delete */
+function checkLayout(data: DataDirectory, sourceTablespaces: Locations, own: readonly string[]): void {
+  const directories = [walDirectoryOf(data) ?? [], Object.values(targetsOf(data, sourceTablespaces))].flat();
+  const paths = directories.flatMap((directory) => entriesOf(directory).map((name) => join(directory, name)));
+  const owned = new Set(own);
+  const other = paths.find((path) => !owned.has(path));
+  if (other !== undefined) throw new Error(`a new database requires ${dirname(other)} to be empty; move ${other} away`);
+}
+
+/** The arguments that make the tools use this host's directories. They are recorded first, so that an interrupted copy can be cleared. */
+function claimLayout(data: DataDirectory, sourceTablespaces: Locations): string[] {
+  checkLayout(data, sourceTablespaces, []);
+  const [walDirectory, tablespaces] = [walDirectoryOf(data), targetsOf(data, sourceTablespaces)];
+  data.state.update({ walDirectory, tablespaces });
+  const escaped = (path = ''): string => path.replaceAll('=', '\\=');
+  return [
+    ...(walDirectory === undefined ? [] : [`--waldir=${walDirectory}`]),
+    ...Object.entries(tablespaces).map(
+      ([oid, target]) => `--tablespace-mapping=${escaped(sourceTablespaces[oid])}=${escaped(target)}`,
+    ),
+  ];
+}
+
+/** Copies the configuration files and keys of intact data to a directory beside it. */
+async function keepLocalFiles(data: DataDirectory, signal: AbortSignal): Promise<void> {
+  const [kept, partial] = [data.sibling('kept'), data.sibling('keeping')];
+  const files = entriesOf(data.path()).flatMap((name) => (LOCAL_FILE.test(name) ? data.path(name) : []));
+  await runTool(data.asOwner('rm', '-rf', kept, partial), signal);
+  await runTool(data.asOwner('mkdir', '-m', '700', partial), signal);
+  if (files.length > 0) await runTool(data.asOwner('cp', '-RPp', ...files, partial), signal);
+  await runTool(data.asOwner('sync', '-f', partial), signal);
+  renameDurably(partial, kept);
+}
+
+/** Puts them back over the primary's. Resolves with whether there were any. */
+async function restoreLocalFiles(data: DataDirectory, signal: AbortSignal): Promise<boolean> {
+  const names = entriesOf(data.sibling('kept'));
+  if (names.length === 0) return false;
+  await runTool(data.asOwner('rm', '-rf', ...names.map((name) => data.path(name))), signal);
+  await runTool(
+    data.asOwner('cp', '-RPp', ...names.map((name) => join(data.sibling('kept'), name)), data.path()),
+    signal,
+  );
+  await runTool(data.asOwner('sync', '-f', data.path()), signal);
+  return true;
 }

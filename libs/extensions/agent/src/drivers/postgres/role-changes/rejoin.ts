@@ -2,14 +2,14 @@
 import type { Lineage, Position, Upstream } from '@corral/failover';
 import { readdirSync, rmSync } from 'node:fs';
 import { isInArchive } from '../archive/archive-tools.js';
-import { ownValueOf } from '../settings/auto-conf.js';
-import { isDenied } from '../server/connections.js';
 import { readConfiguration } from '../checks/observation.js';
 import type { Parts } from '../parts.js';
-import { KEEPING_SLOT, slotOf } from '../replication/slot-rules.js';
+import { KEEPING_SLOT, slotOf } from '../replication/slot-keeper.js';
 import { contactSource, type Source } from '../replication/source.js';
 import { adoptHistory, dropTimelinesAbove, historyIn, laterTimelines } from '../replication/timelines.js';
 import { type Ancestry, ancestryOf, historyName, parseLsn, segmentsFrom } from '../replication/wal.js';
+import { isDenied } from '../server/connections.js';
+import { ownValueOf } from '../settings/auto-conf.js';
 
 interface RejoinParts extends Parts {
   readonly detach: (signal: AbortSignal) => Promise<(Position & Lineage) | 'unknown'>;

@@ -1,13 +1,13 @@
 import { readIfExists, unlessUnreadable } from '@corral/run';
-import { readdirSync, readlinkSync, realpathSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readlinkSync, realpathSync, rmSync, statSync } from 'node:fs';
+import { dirname, isAbsolute } from 'node:path';
 import { isRunning, killWithChildren, waitFor } from '../../../tools/processes.js';
 import { runTool, signalProcess } from '../../../tools/run-tool.js';
+import { createRuntimeDirectory } from '../../../tools/runtime-directory.js';
 import type { DataDirectory } from '../data/data-directory.js';
 import { dropReservations } from '../replication/timelines.js';
 import type { SettingsKeeper } from '../settings/settings-keeper.js';
 import { LIMITS, listensOn, RECOVERY_TARGETS } from '../settings/settings.js';
-import { createRuntimeDirectories } from './runtime-directories.js';
-import { freeSocket } from './socket.js';
 
 const POSTGRES = /^post(gres|master)/;
 const LOG_LINES_SHOWN = 3;
@@ -220,5 +220,41 @@ export class PostgresServer {
       if (state?.startsWith('shut down') === true) break;
     }
     await waitFor(() => !standbys.some(isAlive), signal, SENDING_MS_MAX);
+  }
+}
+
+// Creates the directories that a distribution's start script would create. They are below `/run`, which a reboot empties.
+
+/** Later versions keep their statistics in shared memory. */
+const STATISTICS_FILES_VERSION_MAX = 14;
+
+/** A directory that cannot be created is left to the server, whose own error names it. The socket's directory is created when a start fails for it. */
+async function createRuntimeDirectories(data: DataDirectory, signal: AbortSignal): Promise<void> {
+  const directories = [
+    dirname(await data.configured('external_pid_file', signal)),
+    ...(data.version <= STATISTICS_FILES_VERSION_MAX ? [await data.configured('stats_temp_directory', signal)] : []),
+  ];
+  for (const directory of directories)
+    if (isAbsolute(directory) && !existsSync(directory))
+      await createRuntimeDirectory(data.owner, directory).catch(() => undefined);
+}
+
+/**
+ * Repairs what keeps a server from creating its Unix socket after a reboot or a crash: a missing directory, or a lock file that names a process which
+ * is no server. Resolves with whether another start is worthwhile.
+ */
+async function freeSocket(data: DataDirectory, failure: string): Promise<boolean> {
+  const lock = /(\/[^"\s]*\/\.s\.PGSQL\.\d+\.lock)/.exec(failure)?.[1];
+  if (lock === undefined) return false;
+  const directory = dirname(lock);
+  try {
+    if (existsSync(directory)) {
+      const pid = Number.parseInt(await runTool(data.asOwner('head', '-n', '1', lock)), 10);
+      if (isRunning(pid, /^post(gres|master)/)) return false;
+      await runTool(data.asOwner('rm', lock));
+    } else await createRuntimeDirectory(data.owner, directory);
+    return true;
+  } catch {
+    return false;
   }
 }
