@@ -17,7 +17,7 @@ const unitTests = ['{libs/*,apps}/*/src/**/*.{spec,fake}.ts', 'libs/*/*/testing/
 /** They sync the directory after a rename; all others go through the first. */
 const filesThatRename = [
   'libs/core/storage/src/file-system.ts',
-  'libs/modules/recipes/src/file-copy.ts',
+  'libs/modules/recipes/src/local-copy.ts',
   'libs/services/run/src/process/files.ts',
 ];
 

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { requestTarget } from './request-target.js';
+import { requestTarget } from './transport.js';
 
 it('keeps a parameter in one segment, and leaves undefined out of the query', () => {
   const input = { path: { name: 'a/b?c#d' }, query: { key: 'x&y', none: undefined, profiles: ['a', 'b'] } };

@@ -42,3 +42,10 @@ export async function sleep(timers: PlatformTimers, delayMs: number, signal: Abo
 
 /** A connection or an answer has not come in time. */
 export class TimeoutError extends Error {}
+
+/** The process's own clock. */
+export const SYSTEM_TIMERS: PlatformTimers = {
+  nowMs: () => performance.now(),
+  setTimeout: (run, delayMs) => setTimeout(run, delayMs),
+  clearTimeout: (timer) => clearTimeout(timer as NodeJS.Timeout),
+};

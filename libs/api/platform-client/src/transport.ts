@@ -4,9 +4,9 @@ import http, { type ClientRequest, type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { InvalidPlatformOptionError } from './errors.js';
 import type { PlatformClientOptions } from './options.js';
 import { type PlatformTimers, TimeoutError, timersOf } from './timers.js';
-import { openOutsideTraces } from './untraced.js';
 
 const CONNECT_MS_MAX = 5000;
 /** The first lookup of a name has a limit of its own, because each name server that is off costs 5 s. */
@@ -243,4 +243,53 @@ function asSocket(stream: Duplex): Duplex {
     if (!(name in stream)) Object.assign(stream, { [name]: () => stream });
   }
   return stream;
+}
+
+/** OpenTelemetry shares its API and these keys through global symbols, so using them needs no dependency. */
+const API = Symbol.for('opentelemetry.js.api.1');
+const SPAN = Symbol.for('OpenTelemetry Context Key SPAN');
+const SUPPRESSED = Symbol.for('OpenTelemetry SDK Context Key SUPPRESS_TRACING');
+
+interface Context {
+  getValue(key: symbol): unknown;
+  setValue(key: symbol, value: unknown): Context;
+}
+
+interface ContextManager {
+  active(): Context;
+  with<T>(context: Context, run: () => T): T;
+}
+
+/** These requests outlive the span in which they may have begun, and a lost race for a role is no error of that span. */
+const BACKGROUND =
+  /^\/v1\/(?:link$|jobs\/|elections\b|failover\/[^/]+\/(?:leases|candidates)|sharding\/[^/]+\/workers)|heartbeats?(?:\?|$)/;
+
+/** Opens a request, which OpenTelemetry may trace only as a part of a span that the program still has open. */
+export function openOutsideTraces<T>(target: string, open: () => T): T {
+  const manager = (Reflect.get(globalThis, API) as { readonly context?: ContextManager } | undefined)?.context;
+  const active = manager?.active();
+  const span = active?.getValue(SPAN) as { isRecording?(): boolean } | undefined;
+  if (active === undefined || (span?.isRecording?.() === true && !BACKGROUND.test(target))) return open();
+  return manager!.with(active.setValue(SUPPRESSED, true), open);
+}
+
+type Value = string | number | boolean | readonly string[] | undefined;
+
+export interface TargetInput {
+  readonly path?: Readonly<Record<string, string | number>>;
+  readonly query?: Readonly<Record<string, Value>>;
+}
+
+/** The path and query of a request. A parameter always stays one segment, so that it cannot select another route. */
+export function requestTarget(template: string, { path = {}, query = {} }: TargetInput): string {
+  const filled = template.replaceAll(/\{(\w+)\}/g, (_match, name: string) => {
+    const value = String(path[name] ?? '');
+    if (['', '.', '..'].includes(value)) throw new InvalidPlatformOptionError(name, 'must not be empty, "." or ".."');
+    return encodeURIComponent(value);
+  });
+  const pairs = Object.entries(query).flatMap(([name, value]) =>
+    // A list repeats its parameter, because an item may contain a comma.
+    [value ?? []].flat().map((item) => `${name}=${encodeURIComponent(String(item))}`),
+  );
+  return pairs.length === 0 ? filled : `${filled}?${pairs.join('&')}`;
 }

@@ -13,12 +13,10 @@ export {
   type Role,
   ROLES,
 } from './access/access.js';
-export { actorOf, authorOf } from './access/author.js';
-export { authorize, authorizeReader } from './access/authorize.js';
+export { actorOf, authorize, authorizeReader, authorOf } from './access/authorize.js';
 export { RateLimiter } from './access/rate-limiter.js';
 export { acknowledgementOf, numbersOf } from './config/config-revision.js';
-export { ConfigTable, type ConfigTableOptions } from './config/config-table.js';
-export { type ConfigListener, ServedConfig } from './config/served-config.js';
+export { type ConfigListener, ConfigTable, type ConfigTableOptions, ServedConfig } from './config/served-config.js';
 export { SharedWatches } from './config/shared-watches.js';
 export { type ChangeListener, ChangeSignal } from './feeds/change-signal.js';
 export { type Closeable, FeedPool } from './feeds/feed-pool.js';

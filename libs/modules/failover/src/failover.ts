@@ -23,8 +23,7 @@ import { deleteOwn } from './group/delete-own.js';
 import { type Active, type GroupStatus, statusOf, watchStatus } from './group/group-status.js';
 import { GroupView } from './group/group-view.js';
 import { endMaintenance, startMaintenance } from './group/maintenance.js';
-import { requestReseed } from './group/request-reseed.js';
-import { requestRestart } from './group/request-restart.js';
+import { requestReseed, requestRestart } from './group/operator-requests.js';
 import { GROUP_LOCATION, type GroupLocation, layoutOf, rootOf } from './options.js';
 import { comparePositions } from './replication/position.js';
 

@@ -16,7 +16,6 @@ import {
   type ProcessCondition,
 } from '@corral/recipes/internal';
 import type { FailoverPolicy } from './decision/decide.js';
-import { GroupClock } from './candidate/group-clock.js';
 import type { FlappingPolicy } from './decision/quarantine.js';
 import type { FenceHook } from './fencing/fences.js';
 import { Layout } from './group/layout.js';
@@ -315,4 +314,36 @@ function checkName(option: string, name: string): string {
 
 function whole(option: string, value: number, min = 1): number {
   return checkWhole(option, value, min, 0x7fff_ffff);
+}
+
+/** A host's clock that is closer than this to the ensemble's is left as it is. */
+const TOLERANCE_MS = 1000;
+
+/**
+ * The wall clock by which the candidates of a group decide. It follows the ensemble's, because candidates whose clocks disagree about the end of a
+ * quarantine would each leave the takeover to the other. The ensemble's time is read from the writes that a candidate makes anyway.
+ */
+class GroupClock {
+  readonly hostMs: () => number;
+  #offsetMs = 0;
+
+  constructor(hostMs: () => number) {
+    this.hostMs = hostMs;
+  }
+
+  /** How far the ensemble's clock is ahead of the host's. */
+  get offsetMs(): number {
+    return this.#offsetMs;
+  }
+
+  /** Milliseconds since 1970. */
+  readonly nowMs = (): number => this.hostMs() + this.#offsetMs;
+
+  /** Takes the time that the ensemble gave to a write that has just been answered. The write was sent at `sentAtMs`, by the host's clock. */
+  noteWrite(sentAtMs: number, writtenAtMs: number): void {
+    const [leastMs, mostMs] = [writtenAtMs - this.hostMs(), writtenAtMs - sentAtMs];
+    const isPlausible = (offsetMs: number): boolean =>
+      offsetMs >= leastMs - TOLERANCE_MS && offsetMs <= mostMs + TOLERANCE_MS;
+    if (!isPlausible(this.#offsetMs)) this.#offsetMs = isPlausible(0) ? 0 : Math.round((leastMs + mostMs) / 2);
+  }
 }

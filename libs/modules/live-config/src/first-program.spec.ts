@@ -2,7 +2,7 @@ import type { Client } from '@corral/client';
 import { ConfigStage } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { publish, type PublishDocumentOptions } from './store/publishing/publish.js';
-import { subscribe } from './subscription/subscribe.js';
+import { subscribe } from './subscription/config-subscription.js';
 import type { SubscribeOptions } from './subscription/types.js';
 import { ConflictError, InvalidInputError, ParseError } from './values/errors.js';
 

@@ -1,7 +1,13 @@
-export { type AccessDecision, type AccessRequest, decideAccess, matchesCaller } from './security/decide.js';
+export {
+  type AccessDecision,
+  type AccessRequest,
+  CANONICAL_PATH,
+  decideAccess,
+  matchesCaller,
+  pathMatchers,
+} from './security/decide.js';
 export { DENY_ALL, securityOf } from './security/fail-closed.js';
 export { misplacedSecurity } from './security/misplaced.js';
-export { CANONICAL_PATH, pathMatchers } from './security/paths.js';
 export {
   type AccessRule,
   ANY_SERVICE,

@@ -3,9 +3,9 @@
 export { LeaseClock } from './clock/lease-clock.js';
 export { StoredLeases } from './clock/stored-leases.js';
 export { WorkingTime } from './clock/working-time.js';
-export { GrantLeases, REVOKED_GRACE_MS, type HolderData } from './grants/grant-leases.js';
+export { GrantLeases, type HolderData, REVOKED_GRACE_MS } from './grants/grant-leases.js';
 export { decodeLease, type GrantLease, LeaseEndedError, LEASES_PATH, TooManyLeasesError } from './grants/lease.js';
 export { PlatformJob, type Term } from './platforms/platform-job.js';
 export { type PlatformDescription, PlatformMembership } from './platforms/platform-membership.js';
-export { largeFleet } from './roll-calls/large-fleet.js';
 export { type LeaseSearch, Presence } from './roll-calls/presence.js';
+export { largeFleet } from './roll-calls/roll-calls.js';

@@ -2,49 +2,52 @@
 
 export { compareAndSet, isOvertaken } from './compare-and-set.js';
 export { leave } from './contenders/contender.js';
-export { isLeasedPath, isRevokedPath, leasedPath, revokedPath, tokenOf } from './contenders/leased-name.js';
-export { contenderNames, type ContenderView, readContender, readContenders } from './contenders/read-contenders.js';
-export { FileCopy } from './file-copy.js';
-export { clockedSignal } from './grant/clocked-signal.js';
+export {
+  contenderNames,
+  type ContenderView,
+  isLeasedPath,
+  isRevokedPath,
+  leasedPath,
+  readContender,
+  readContenders,
+  revokedPath,
+  tokenOf,
+} from './contenders/read-contenders.js';
+export { leadEachTerm } from './election/election.js';
+export { appendEvent, eventWrite } from './events/append-event.js';
+export { EventLog, type EventPage, type EventQuery, STORM_EVENTS_MIN } from './events/event-log.js';
+export { EVENT_PATHS, prepareEvents } from './events/event-paths.js';
+export * from './events/event.js';
+export * from './events/log-format.js';
+export { clockedSignal, DerivedGrant } from './grant/derived-grant.js';
+export { thenRelease } from './grant/grant.js';
 export { HeldGrant } from './grant/held-grant.js';
 export { CONFIRMATIONS_PER_INTERVAL } from './grant/session-guard.js';
-export { LocalCopy } from './local-copy.js';
+export { deleteIdleTree } from './idle-tree.js';
+export * from './jobs/job-runs.js';
+export * from './jobs/job-turn.js';
+export { FileCopy, LocalCopy } from './local-copy.js';
+export * from './names/name-collisions.js';
+export * from './names/name-users.js';
+export { useName } from './names/name-users.js';
+export { isFit, OVERDUE_AFTER_MS, type ProcessCondition, Settling, whyUnfit } from './process/process-condition.js';
 export {
+  checkProcessReference,
   defaultProcessName,
+  INCARNATION_RULE,
+  isIncarnation,
   newIncarnation,
   newProcessIdentity,
   ownHostAddresses,
   ownHostName,
+  PROCESS_REFERENCE_OPTIONS,
   type ProcessIdentity,
   type ProcessPlace,
 } from './process/process-identity.js';
+export { Reach, withConfigScope } from './process/reach.js';
 export { addressTowards } from './process/route-address.js';
-export { isFit, OVERDUE_AFTER_MS, type ProcessCondition, whyUnfit } from './process/process-condition.js';
-export { Settling } from './process/settling.js';
-export {
-  checkProcessReference,
-  INCARNATION_RULE,
-  isIncarnation,
-  PROCESS_REFERENCE_OPTIONS,
-} from './process/process-reference.js';
 export { Journal, type JournalAct, type JournalEntry } from './shared-value/journal.js';
 export { derived32, hash32, hash64, unitOf } from './text-hash.js';
 export { BatchedReads } from './tree-cache/batched-reads.js';
 export { StaleCaches } from './tree-cache/stale-caches.js';
 export { whileConnected } from './while-connected.js';
-export { appendEvent, eventWrite } from './events/append-event.js';
-export * from './events/event.js';
-export { EVENT_PATHS, prepareEvents } from './events/event-paths.js';
-export { EventLog, type EventPage, type EventQuery } from './events/event-log.js';
-export * from './events/log-format.js';
-export { STORM_EVENTS_MIN } from './events/select-events.js';
-export { leadEachTerm } from './election/lead-each-term.js';
-export { DerivedGrant } from './grant/derived-grant.js';
-export { thenRelease } from './grant/then-release.js';
-export * from './jobs/job-runs.js';
-export * from './jobs/job-turn.js';
-export * from './names/name-collisions.js';
-export * from './names/name-users.js';
-export { useName } from './names/use-name.js';
-export { Reach, withConfigScope } from './process/reach.js';
-export { deleteIdleTree } from './idle-tree.js';

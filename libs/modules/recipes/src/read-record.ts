@@ -1,6 +1,6 @@
 import type { Znode } from '@corral/client';
 import { decodeRecord, newerRecordError } from '@corral/primitives';
-import { ForeignZnodeError } from './contenders/foreign-znode-error.js';
+import { ForeignZnodeError } from './contenders/contender.js';
 
 /** Reads the JSON object that a recipe has written; `undefined` if there is no znode. @throws ForeignZnodeError if it lacks one of the keys, NewerRecordError */
 export function readRecord<T extends object>(

@@ -1,7 +1,7 @@
 import { type Client, type FencedCallOptions, NoNodeError, type Znode, type ZnodeData } from '@corral/client';
 import { NO_SESSION } from '@corral/primitives';
 import { isOvertaken } from './compare-and-set.js';
-import { foreignAncestor, ForeignZnodeError } from './contenders/foreign-znode-error.js';
+import { foreignAncestor, ForeignZnodeError } from './contenders/contender.js';
 import { isSessionTrouble, untilAnswered } from './session-trouble.js';
 
 /** Reads what was last acknowledged to any client; `undefined` if there is no znode. Reads again when the session is lost meanwhile. */

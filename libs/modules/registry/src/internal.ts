@@ -58,9 +58,9 @@ export {
   withRecord,
 } from './health/health-record.js';
 export { type HostOutcome, hostPortOf, HostProbes, isRefusal } from './health/host-probes.js';
-export { networkProbes } from './health/network-probes.js';
 export {
   CheckDeniedError,
+  networkProbes,
   portOf,
   type Probe,
   type Probes,
@@ -68,40 +68,41 @@ export {
   withProbeDeadline,
 } from './health/probe.js';
 export { availabilityIn, processOf } from './instance/availability-record.js';
-export { ADDRESS_RULE, isAddress } from './instance/check-address.js';
 export {
+  ADDRESS_RULE,
+  CHECK_METHODS,
   checkGrace,
+  checkHeaders,
   checkInstanceId,
   checkInstanceSpec,
   checkServiceName,
+  HIDDEN_HEADER,
+  isAddress,
   isServiceName,
   isTag,
   TAG_RULE,
 } from './instance/check-instance.js';
-export { CHECK_METHODS, checkHeaders, HIDDEN_HEADER } from './instance/check-request.js';
-export {
-  CONSUL_EXTRAS,
-  type ConsulExtras,
-  consulExtrasOf,
-  defaultTaggedAddresses,
-  extrasMetadata,
-  ownTaggedAddresses,
-  type TaggedAddress,
-  type TaggedAddresses,
-} from './instance/consul-extras.js';
 export {
   AGENT_RECORD,
+  CONSUL_EXTRAS,
   CONSUL_PREFIX,
+  type ConsulExtras,
+  consulExtrasOf,
   consulMetaOf,
   type ConsulStatus,
   consulStatus,
   consulStatusOf,
   consulTagsOf,
   consulWeightOf,
+  defaultTaggedAddresses,
   escapeConsulId,
+  extrasMetadata,
   fromConsulLabels,
   hasWatchedHost,
   isInMaintenance,
+  ownTaggedAddresses,
+  type TaggedAddress,
+  type TaggedAddresses,
 } from './instance/consul-fields.js';
 export { decodeInstance, type RegisteredInstance } from './instance/curator-json.js';
 export { takesWork } from './instance/instance.js';
@@ -136,8 +137,7 @@ export {
 } from './option-names.js';
 export { listPlatforms } from './platform/platform-list.js';
 export { removeRecord, writeRecord } from './platform/write-record.js';
-export { attemptHttp, MISDIRECTED } from './pool/attempt-http.js';
-export { CONNECT_MS_MAX } from './pool/connect-limit.js';
+export { attemptHttp, CONNECT_MS_MAX, MISDIRECTED } from './pool/attempt-http.js';
 export { type InstanceSource, ViewPool } from './pool/instance-pool.js';
 export { SharedPools } from './pool/shared-pools.js';
 export {
@@ -148,10 +148,9 @@ export {
   NO_VERDICT,
   tryInstances,
 } from './pool/try-instances.js';
-export { type DrainDependencies, drainRegistration } from './registration/drain-registration.js';
+export { type DrainDependencies, drainRegistration, withOwnStatus } from './registration/drain-registration.js';
 export { drainedPlaceIn, isEvacuated } from './registration/evacuated.js';
 export { newInstance } from './registration/new-instance.js';
-export { withOwnStatus } from './registration/patched-status.js';
 export { endOverride, readAvailability, removeAvailability } from './registration/stored-availability.js';
 export { decodeVanishedRecord, encodeVanishedRecord, verdictOf } from './self-preservation/vanished-record.js';
 export { readServices } from './watch/watch-services.js';

@@ -3,9 +3,8 @@ import { TestEnsemble, type TestEnsembleOptions } from '@corral/client/testing';
 import { silentLogger } from '@corral/primitives';
 import { ShardGroup } from './group/shard-group.js';
 import type { GroupOptions } from './model/define-group.js';
-import { ShardWorker } from './worker/shard-worker.js';
-import type { ShardWorkerOptions } from './worker/worker-options.js';
 import type { OwnedShard, ShardHandler } from './worker/shard-run.js';
+import { ShardWorker, type ShardWorkerOptions } from './worker/shard-worker.js';
 
 export const GROUP = 'indexer';
 export const SESSION_TIMEOUT_MS = 4000;

@@ -1,11 +1,9 @@
 /** This package has no public API. Its exports are for Corral's own packages, and may change in any release. */
-export { type Address, addressOf, formatAddress, parseAddress } from './process/address.js';
 export { divergedSuffix, type Owner, readIfExists, renameDurably, writeDurably, writeNew } from './process/files.js';
-export { listen } from './process/listen.js';
+export { type Address, addressOf, AgentSetupError, formatAddress, listen, parseAddress } from './process/listen.js';
 export { OutputTail } from './process/output-tail.js';
 export { killTree, trySignal } from './process/process-tree.js';
 export type { Processes, StartedProcess } from './process/processes.js';
-export { AgentSetupError } from './process/setup-error.js';
 export { FORWARDED_SIGNALS, isKeyboardSignal } from './process/signals.js';
 export { PROXY_SOCKET, splice } from './process/splice.js';
 export type { ProcessExit } from './process/supervised-process.js';

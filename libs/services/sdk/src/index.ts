@@ -1,15 +1,15 @@
 export type { ActiveTerm } from '@corral/failover';
 export { ConfigNotReadyError } from '@corral/live-config/internal';
 export type { Grant } from '@corral/recipes';
-export type { FiringGrant } from './jobs/job-grant.js';
 export { NoInstanceError } from '@corral/registry';
 export type { OwnedShard } from '@corral/sharding';
 export type { FollowOptions, LiveConfig } from './config/live-config.js';
-export { connect } from './connect.js';
 export type { ConnectOptions } from './connect-options.js';
+export { connect } from './connect.js';
 export type { Corral, LockOptions, RegisterOptions } from './corral.js';
 export type { ActiveMethodOptions } from './duties/candidacy.js';
 export type { KeyOwner, OwnerOptions } from './duties/role-holders.js';
 export type { ExclusiveOptions, JobLimits, SkipReason } from './jobs/job-limits.js';
+export type { FiringGrant } from './jobs/plan-run.js';
 export type { JobOptions } from './names/job-scope.js';
 export type { Readiness, ReadinessOptions } from './registration/readiness.js';

@@ -1,4 +1,4 @@
-import { CallTimeoutError, InvalidOptionError, isConnected, type Client } from '@corral/client';
+import { CallTimeoutError, type Client, InvalidOptionError, isConnected } from '@corral/client';
 import {
   type ChangeRequest,
   type Plan,
@@ -15,7 +15,6 @@ import type { KeyOwner, OwnerView, PlanView } from '../contract/sharding/respons
 import { SHARDING, type ShardingApi, type ShardingOperations } from '../contract/sharding/sharding.js';
 import { type Actor, type DirectCall, DirectCalls, type DirectParts, type Implementation } from './calls.js';
 import { namesBelow } from './names-below.js';
-import { changeInWords } from './shard-change-text.js';
 
 export function shardingOperations({ client, journal }: DirectParts): Implementation<ShardingOperations> {
   const record = (name: string, { actor }: DirectCall, text: string): void =>
@@ -145,4 +144,27 @@ export function shardingProblem(error: unknown): ProblemError | undefined {
   if (error instanceof UnknownGroupError) return new ProblemError('not-found', error.message, { cause: error });
   const isConflict = error instanceof PlanOutdatedError || error instanceof GroupInUseError;
   return isConflict ? new ProblemError('conflict', error.message, { cause: error }) : undefined;
+}
+
+const PARTS_MAX = 4;
+
+/** A change of a group for the journal: `drained worker w2, paused the group`. */
+export function changeInWords(change: ChangeGroupDto): string {
+  const { isPaused, merge, names, pin, shards = names?.length, split, unpin } = change;
+  const parts = [
+    ...(change.without ?? []).map((worker) => `drained worker ${worker}`),
+    ...(change.with ?? []).map((worker) => `undrained worker ${worker}`),
+    shards !== undefined && `set the number of shards to ${shards}`,
+    pin !== undefined && `pinned shard ${pin.shard} to ${pin.worker}`,
+    unpin !== undefined && `unpinned shard ${unpin}`,
+    split !== undefined && `split shard ${split.shard}`,
+    merge !== undefined && `merged shards ${merge[0]} and ${merge[1]}`,
+    isPaused !== undefined && `${isPaused ? 'paused' : 'resumed'} the group`,
+    change.reassign === true && 'reassigned the shards of lost workers',
+  ].filter((part) => part !== false);
+  if (parts.length === 0) return 'applied an empty change';
+  // All entries of the journal share one znode.
+  return parts.length > PARTS_MAX
+    ? `${parts.slice(0, PARTS_MAX).join(', ')} and ${parts.length - PARTS_MAX} more`
+    : parts.join(', ');
 }

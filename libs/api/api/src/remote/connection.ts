@@ -6,13 +6,45 @@ import {
   PlatformUnreachableError,
   UnknownOutcomeError,
 } from '@corral/platform-client';
-import { valueChecks } from '@corral/primitives';
+import { type BackoffLimits, backoffMs, jitteredMs, valueChecks } from '@corral/primitives';
 import { type HostClock, linkSignals } from '@corral/timing';
 import type { WatchOptions } from '../contract/operation.js';
 import { invalidField, isTransient, ProblemError, type ProblemMembers } from '../contract/problem.js';
 import { OpenHandles } from '../open-handles.js';
 import { Reachability } from './reachability.js';
-import { PAUSE_MS_MAX, RetryPauses } from './retry-pauses.js';
+
+/** The longest pause, before its jitter. A subscriber that pauses for this long still has most of its time to live. */
+const PAUSE_MS_MAX = 4000;
+
+/**
+ * The pauses between the attempts of a heartbeat, a report or a stream. Each timeout in a row doubles the pause, because a platform that
+ * is slow must still accept and read every attempt that its caller has given up. Other failures, such as a refused connection, cost a
+ * platform little, so they are followed by the shortest pause, and the client returns soon after the platform does.
+ */
+class RetryPauses {
+  #timeoutsInARow = 0;
+
+  constructor(
+    private readonly limits: BackoffLimits,
+    private readonly random: () => number,
+  ) {}
+
+  /** Returns how long to wait after an attempt has failed with this error. */
+  after(error: unknown): number {
+    const pauseMs = backoffMs(isTimeout(error) ? this.#timeoutsInARow++ : (this.#timeoutsInARow = 0), this.limits);
+    return jitteredMs(pauseMs, this.random(), 0.5, 1.5);
+  }
+
+  /** Call this after an attempt has succeeded. */
+  reset(): void {
+    this.#timeoutsInARow = 0;
+  }
+}
+
+function isTimeout(error: unknown): boolean {
+  if (error instanceof PlatformUnreachableError) return error.hasTimedOut;
+  return error instanceof Error && isTimeout(error.cause);
+}
 
 /** The pause before a watch that no platform serves is opened again. */
 const WATCH_RETRY = { minMs: 500, maxMs: PAUSE_MS_MAX };

@@ -1,5 +1,4 @@
-import { FAILOVER, type FailoverApi, type FailoverGroupRef } from '../contract/failover/failover.js';
-import { FAILOVER_GROUPS } from '../contract/failover/groups.js';
+import { FAILOVER, FAILOVER_GROUPS, type FailoverApi, type FailoverGroupRef } from '../contract/failover/failover.js';
 import type { GroupView } from '../contract/failover/responses.js';
 import { checkName, ZNODE_NAME } from '../contract/input/names.js';
 import type { Connection } from './connection.js';

@@ -1,6 +1,6 @@
 import type { Subscriber, SubscriptionSettings } from '@corral/live-config/internal';
 import { expect, it } from '@jest/globals';
-import { SubscriptionReports } from './subscription-reports.js';
+import { SubscriptionReports } from './subscription-source.js';
 
 it('reports without its declaration to a platform of 0.6.0, and names it again in the next report', () => {
   const abilities = { countsRequests: false, validates: true, declaration: '0123456789abcdef' };

@@ -1,6 +1,6 @@
 import { ProblemError } from '@corral/api';
-import type { Subject } from '@corral/api/internal';
-import { type Caller, hasRole, mayDo, type Role } from './access.js';
+import type { Actor, Subject } from '@corral/api/internal';
+import { ANONYMOUS, type Caller, hasRole, mayDo, ownerOf, type Role } from './access.js';
 
 /** @throws ProblemError forbidden */
 export function authorize(caller: Caller, role: Role, subject: Subject): void {
@@ -38,4 +38,15 @@ function describe(subject: Subject): string {
     case 'anything':
       return 'at least one namespace, service, lock or group';
   }
+}
+
+/** Who has done something, as history keeps it: with authentication the name of the token, and an author that the caller gives before it. */
+export function authorOf(author: string | undefined, caller: Caller): string {
+  if (caller === ANONYMOUS) return author ?? caller.name;
+  const name = caller.displayName ?? caller.name;
+  return author === undefined || author === name ? name : `${author} (${name})`;
+}
+
+export function actorOf(caller: Caller): Actor {
+  return { name: caller.name, authorOf: (given) => authorOf(given, caller), identity: ownerOf(caller) ?? null };
 }

@@ -21,11 +21,11 @@ import {
   type Releases,
   ReloadSchedule,
   sameReleases,
-  type ScopeReader,
+  ScopeReader,
 } from '@corral/live-config/internal';
 import { ErrorCode } from '@corral/model';
 import { backoffMs, type Logger, messageOf } from '@corral/primitives';
-import type { SharedWatches } from './shared-watches.js';
+import { SharedWatches } from './shared-watches.js';
 
 const RETRY = { minMs: 500, maxMs: 30_000 };
 /** A release may arrive before its key does, so the key file is looked at this often while a release cannot be opened. */
@@ -36,7 +36,7 @@ const NO_VALIDATORS = { hasValidators: false, refusal: () => Promise.resolve(und
 type Level = (typeof LEVELS)[number];
 
 /** Everything that determines what a reader sees. */
-export interface ConfigSelection extends Scope {
+interface ConfigSelection extends Scope {
   readonly profiles: readonly string[];
   readonly masksSecrets: boolean;
   /** These candidates are shown for as long as they are being rolled out, and the stable releases otherwise. */
@@ -52,7 +52,7 @@ export interface ConfigListener {
   onClosed(): void;
 }
 
-export interface TableParts {
+interface TableParts {
   readonly client: ConfigClient;
   readonly reader: ScopeReader;
   readonly watches: SharedWatches;
@@ -236,5 +236,36 @@ export class ServedConfig {
     this.failure = error;
     const fields = { ...(releases && numbersOf(releases)), error, running: this.#shown?.own?.release };
     this.#parts.logger('warn', 'rejected configuration release', fields);
+  }
+}
+
+export interface ConfigTableOptions {
+  readonly root: string;
+  readonly keys: KeyRing | undefined;
+  readonly logger: Logger;
+}
+
+/**
+ * The configurations that a platform serves. It has thousands, so whatever they can share is kept here once: the reader, the watch and the
+ * listener of the connection.
+ */
+export class ConfigTable {
+  readonly #parts: TableParts;
+  readonly #rows = new Set<ServedConfig>();
+
+  constructor(client: ConfigClient, { keys, logger, root }: ConfigTableOptions) {
+    const reader = new ScopeReader(client, root);
+    const watches = SharedWatches.of(client, reader.root);
+    this.#parts = { client, keys, logger, reader, watches, onClosed: (row) => void this.#rows.delete(row) };
+    client.onState((state: ConnectionState) => {
+      for (const row of this.#rows) row.connectionChanged(state);
+    });
+  }
+
+  /** Follows a configuration until the row is closed. @throws InvalidInputError */
+  open(selection: ConfigSelection, listener: ConfigListener): ServedConfig {
+    const row = new ServedConfig(this.#parts, selection, listener);
+    this.#rows.add(row);
+    return row;
   }
 }

@@ -43,8 +43,7 @@ import {
   type SessionlessSubscriber,
   takesBack,
 } from './hosted-record.js';
-import { HostedStarts } from './hosted-starts.js';
-import { KnownReleases } from './known-releases.js';
+import { HostedStarts, KnownReleases } from './hosted-starts.js';
 import { maskedAcknowledgement } from './masked-acknowledgement.js';
 import { type Located, RecordReads } from './record-reads.js';
 import { SILENCE_MS } from './subscriber-leases.js';

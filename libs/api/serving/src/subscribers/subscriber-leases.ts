@@ -1,12 +1,21 @@
 import { type Client, ClientClosedError } from '@corral/client';
 import type { Scope } from '@corral/live-config';
-import { type Ack, describeScope, encodeAck, limits } from '@corral/live-config/internal';
+import {
+  type Ack,
+  childrenOf,
+  decodeAck,
+  describeScope,
+  encodeAck,
+  isApplicationNode,
+  limits,
+  readEach,
+} from '@corral/live-config/internal';
+import { nodeName } from '@corral/model';
 import { type LeaseSearch, type PlatformMembership, Presence } from '@corral/presence';
 import type { Logger } from '@corral/primitives';
 import { hash64 } from '@corral/recipes/internal';
 import { keepTrying, pauseUnlessAborted, type RetryPolicy } from '@corral/timing';
 import { HOLDER, type HostingParts, type HowEnded, recordEnding } from './end-record.js';
-import { findRecords } from './find-records.js';
 import type { RecordReads } from './record-reads.js';
 
 const RETRY_MS = 1000;
@@ -267,4 +276,43 @@ function isOutdated(evidence: Omit<HowEnded, 'ending'> | undefined, known: Ack):
   const given = evidence?.given;
   const { defaultsRelease, release } = known.failed ?? known;
   return typeof given === 'object' && (release > given.release || defaultsRelease > given.defaultsRelease);
+}
+
+const APPLICATIONS_AT_ONCE = 100;
+
+interface FoundRecord {
+  readonly scope: Scope;
+  readonly path: string;
+  readonly known: Ack;
+}
+
+/** Yields the records of hosted subscribers in the applications that `isWanted` selects. The ephemerals of other subscribers are left out. */
+async function* findRecords(
+  parts: HostingParts,
+  isWanted: (scope: Scope) => boolean,
+): AsyncGenerator<FoundRecord> {
+  const { client, reader } = parts;
+  const scopes = (await listApplications(parts)).filter(isWanted);
+  while (scopes.length > 0) {
+    const some = scopes.splice(0, APPLICATIONS_AT_ONCE);
+    const lists = await client.multiRead(some.map((scope) => ({ type: 'children', path: reader.paths(scope).acks })));
+    const scopeOf = new Map<string, Scope>();
+    some.forEach((scope, index) => {
+      const list = lists[index];
+      const { acks } = reader.paths(scope);
+      for (const name of list?.type === 'children' ? list.children : []) scopeOf.set(`${acks}/${name}`, scope);
+    });
+    for (const [path, { data, stat }] of await readEach(client, [...scopeOf.keys()], undefined)) {
+      if (stat.ephemeralOwner === 0n) yield { scope: scopeOf.get(path)!, path, known: decodeAck(nodeName(path), data) };
+    }
+  }
+}
+
+async function listApplications({ client, reader }: HostingParts): Promise<Scope[]> {
+  const namespaces = (await childrenOf(client, reader.root)).filter(isApplicationNode);
+  const inNamespace = async (namespace: string): Promise<Scope[]> =>
+    (await childrenOf(client, `${reader.root}/${namespace}`))
+      .filter(isApplicationNode)
+      .map((application) => ({ namespace, application }));
+  return (await Promise.all(namespaces.map(inNamespace))).flat();
 }

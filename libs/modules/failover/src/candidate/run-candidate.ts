@@ -20,7 +20,6 @@ import type { Layout } from '../group/layout.js';
 import { monitorHealth } from '../health/health-monitor.js';
 import type { CandidateSettings } from '../options.js';
 import type { Replica } from '../replication/replica.js';
-import { acceptRequest } from './accept-request.js';
 import { CandidateZnode } from './candidate-znode.js';
 import type { GroupAccess } from './group-access.js';
 import { type ActionEnd, type Candidacy, Term } from './term.js';
@@ -233,4 +232,27 @@ function demotingAfter<T>(replica: Replica | undefined, grant: Grant, action: ()
 function obstacleIn(step: Step): string | undefined {
   if (step.kind === 'quarantine') return `${step.reason}; it waits until ${new Date(step.untilMs).toISOString()}`;
   return step.kind === 'wait' ? step.reason : undefined;
+}
+
+/**
+ * Resolves with the step by which the active follows an operator's request, unless that was withdrawn.
+ *
+ * The active announces its intent and then reads the request again, while the operator deletes the request and then reads the announcement. At least
+ * one of them sees what the other has written, so a request that is reported as withdrawn is never followed.
+ */
+async function acceptRequest(
+  { decisions, settings, view, znode }: Candidacy,
+  signal: AbortSignal,
+): Promise<Extract<Step, { kind: 'step-down' }> | undefined> {
+  znode.update({ isHandingOver: true });
+  try {
+    await znode.settled();
+    await view.refresh({ signal });
+    const step = decisions.now();
+    if (step.kind === 'step-down' && step.id === settings.id) return step;
+  } catch {
+    // The error can be ignored, because the next change of the group calls this function again.
+  }
+  znode.update({ isHandingOver: undefined });
+  return undefined;
 }

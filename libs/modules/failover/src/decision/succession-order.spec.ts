@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
+import { replicatedSuccessor } from './decide.js';
 import type { CandidateReport, GroupRecord, SwitchRequest } from './group-state.js';
 import { at, detached, groupOf, plain, recordOf, standby } from './groups.fake.js';
-import { replicatedSuccessor } from './succession.js';
 
 interface Situation {
   readonly record?: GroupRecord;

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
+import { replicatedSuccessor } from './decide.js';
 import type { CandidateReport, GroupRecord } from './group-state.js';
-import { replicatedSuccessor } from './succession.js';
 
 const record: GroupRecord = { lastActive: { id: 'old', token: 5, sinceMs: 0, end: 'stopped' }, transitions: [] };
 

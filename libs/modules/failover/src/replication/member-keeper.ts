@@ -1,7 +1,6 @@
 import type { Fence } from '@corral/client';
-import type { GroupRecord } from '../decision/group-state.js';
-import { LonePrimary } from './lone-primary.js';
-import { LossFloor } from './loss-floor.js';
+import type { Candidate, GroupRecord } from '../decision/group-state.js';
+import type { Standbys } from './lifecycle.js';
 import {
   haveReached,
   isAttached,
@@ -12,7 +11,7 @@ import {
   wantedMembership,
   widened,
 } from './membership.js';
-import { reported, type ReportedPosition } from './position.js';
+import { comparePositions, reported, type ReportedPosition } from './position.js';
 import type { ReplicaContext } from './replica-context.js';
 import { type Membership, type ReplicationRecord, type Rival, withKnownMembers } from './replica-state.js';
 import { COMMITS_HELD, rivalWithout, whyCommitsAreHeld } from './rival.js';
@@ -161,5 +160,114 @@ export class MemberKeeper {
     for (const { id } of members) if (!present.has(id)) this.#absentSinceMs.set(id, since.get(id) ?? nowMs);
     const gone = [...this.#absentSinceMs].filter(([, sinceMs]) => nowMs - sinceMs >= replication.dropAfterMs);
     return new Set(gone.map(([id]) => id));
+  }
+}
+
+/** A standby is close once it reaches a position that the primary had at most this long ago. Reports are up to a second old. */
+const CLOSE_MS = 3000;
+
+/**
+ * Leads a primary that continues alone back to synchronous replication. The order is the opposite of an ordinary admission: the record names only the
+ * primary, so no standby can be promoted, until the database waits for a standby again and that standby has everything that was written without it.
+ */
+class LonePrimary {
+  readonly #context: ReplicaContext;
+  readonly #primary: Primary;
+  /** The standbys that were last applied to the database, as JSON. */
+  #applied: string | undefined;
+  /**
+   * The position that a standby must reach to count as close. Commits wait for a standby only once it is close, because they would
+   * otherwise stop while it catches up.
+   */
+  #target: { readonly position: ReportedPosition | undefined; readonly atMs: number } | undefined;
+  /** The trial is set while commits wait for these standbys. Every write that was acknowledged without them lies before the barrier. */
+  #trial: { readonly membership: Membership; sinceMs: number; barrier?: ReportedPosition } | undefined;
+
+  constructor(context: ReplicaContext, primary: Primary) {
+    this.#context = context;
+    this.#primary = primary;
+  }
+
+  /** Takes the next step. Resolves with the membership to record once the writes are protected again. */
+  async step(recorded: Membership, signal: AbortSignal): Promise<Membership | undefined> {
+    const { nowMs, replication, view } = this.#context;
+    const { candidates } = view.state;
+    const trial = this.#trial;
+    if (trial !== undefined && nowMs - trial.sinceMs < CLOSE_MS + (replication.continueAloneAfterMs ?? 0)) {
+      const standbys = standbysOf(trial.membership, this.#primary.id);
+      await this.#apply(standbys, signal);
+      // A database may take long to put the change into force, and that time must not count against the standby.
+      if (trial.barrier === undefined) trial.sinceMs = this.#context.nowMs;
+      trial.barrier ??= await this.#position(signal);
+      return trial.barrier && haveReached(standbys, candidates, trial.barrier) ? trial.membership : undefined;
+    }
+    // A standby that has failed during the trial is given up only while the record is known to be without it.
+    if (trial !== undefined) await view.refresh({ signal });
+    if (this.#context.recorded?.synchronousCount !== 0) return undefined;
+    this.#trial = undefined;
+    const attached = candidates.filter((candidate) => isAttached(candidate, this.#primary.timeline));
+    const membership = wantedMembership(recorded, attached, new Set(), this.#primary);
+    const standbys = standbysOf(membership, this.#primary.id);
+    await this.#apply({ ...standbys, synchronousCount: 0, isAlone: true }, signal);
+    if (this.#target === undefined || nowMs - this.#target.atMs > CLOSE_MS)
+      this.#target = { position: await this.#position(signal), atMs: nowMs };
+    const { position } = this.#target;
+    const isClose = attached.some(
+      ({ id, replication: report }) =>
+        standbys.acknowledging.includes(id) &&
+        report?.role === 'standby' &&
+        comparePositions(report.position, position) >= 0,
+    );
+    if (isClose) this.#trial = { membership, sinceMs: nowMs };
+    return undefined;
+  }
+
+  async #position(signal: AbortSignal): Promise<ReportedPosition | undefined> {
+    const { position } = await this.#context.inspect('primary', signal);
+    return position && reported(position);
+  }
+
+  async #apply(standbys: Standbys, signal: AbortSignal): Promise<void> {
+    if (this.#applied === JSON.stringify(standbys)) return;
+    this.#applied = undefined;
+    await this.#context.lifecycle.setStandbys?.(standbys, signal);
+    this.#applied = JSON.stringify(standbys);
+  }
+}
+
+// A database such as Redis answers writes without its standbys, so promoting a standby that was cut off loses them. Only the primary's
+// candidate is sure to see how far that goes, because the standby's candidate may be cut off too, or restart. So while a member may be
+// behind, the primary's candidate keeps the record's `floor` at the position that it had `lossMsMax` before its last write, and
+// `../decision/eligibility.ts` promotes no standby below that.
+
+class LossFloor {
+  readonly #primaryId: string;
+  readonly #lossMsMax: number;
+  /** The positions that the primary has reported, oldest first. At most the first is more than `lossMsMax` older than the last. */
+  readonly #reports: { readonly position: ReportedPosition; readonly atMs: number }[] = [];
+
+  constructor(primaryId: string, lossMsMax: number) {
+    this.#primaryId = primaryId;
+    this.#lossMsMax = lossMsMax;
+  }
+
+  /** Returns the record with a higher floor, or `undefined` if it needs none. `nowMs` is monotonic. */
+  raise(recorded: ReplicationRecord, candidates: readonly Candidate[], nowMs: number): ReplicationRecord | undefined {
+    const positionOf = (id: string): ReportedPosition | undefined =>
+      candidates.find((each) => each.id === id)?.replication?.position;
+    const floor = this.#floorAfter(positionOf(this.#primaryId), nowMs);
+    if (comparePositions(floor, recorded.floor) <= 0) return undefined;
+    const mayBeBehind = recorded.members.some(({ id }) => comparePositions(positionOf(id), floor) < 0);
+    return mayBeBehind ? { ...recorded, floor, floorAgeMs: this.#lossMsMax } : undefined;
+  }
+
+  #floorAfter(position: ReportedPosition | undefined, nowMs: number): ReportedPosition | undefined {
+    const reports = this.#reports;
+    if (position !== undefined && comparePositions(position, reports.at(-1)?.position) > 0)
+      reports.push({ position, atMs: nowMs });
+    const index = reports.findLastIndex(({ atMs }) => reports.at(-1)!.atMs - atMs > this.#lossMsMax);
+    if (index < 0) return undefined;
+    reports.splice(0, index);
+    return reports[0]!.position;
   }
 }

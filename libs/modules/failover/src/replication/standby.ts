@@ -2,6 +2,7 @@ import { describeError, ELECTIONS_UNSEEN_MAX, epochOf, type Zxid } from '@corral
 import { keepTrying, type RetryPolicy } from '@corral/timing';
 import { activeIn, type GroupRecord } from '../decision/group-state.js';
 import { primaryInMaintenance, promotedByHand } from '../decision/maintenance-route.js';
+import { Stalls, whyStalled } from './commit-watch.js';
 import { readCrashNote } from './crash-takeover.js';
 import { DetachDelay } from './detach-delay.js';
 import { claimOf, standingOf } from './history.js';
@@ -11,10 +12,7 @@ import { reported, type ReportedPosition } from './position.js';
 import { findReservedPrimary, ownReservation } from './reclaim.js';
 import { type ReplicaContext, REPORT_INTERVAL_MS, UnresponsiveError } from './replica-context.js';
 import type { ReplicaReport, ReplicaRole } from './replica-state.js';
-import { RequestInbox } from './request-inbox.js';
-import { reseed } from './reseed.js';
-import { restart } from './restart.js';
-import { Stalls, whyStalled } from './stalls.js';
+import { RequestInbox, reseed, restart } from './reseed.js';
 import { watchDatabase } from './watch.js';
 
 const RETRY_MS = 1000;

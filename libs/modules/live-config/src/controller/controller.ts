@@ -19,15 +19,13 @@ import { Rollouts } from '../store/publishing/rollouts.js';
 import { Subscribers } from '../store/subscribers/subscribers.js';
 import type { KeyRing } from '../values/encryption/key-ring.js';
 import { describeScope, type Scope } from '../values/names.js';
-import type { ConfigClient } from '../znodes/client-port.js';
-import { clockOf } from '../znodes/clock.js';
+import { clockOf, type ConfigClient } from '../znodes/client-port.js';
 import { type AudienceSources, readAudience } from '../znodes/read-audience.js';
 import { type CurrentZnode, ScopeReader } from '../znodes/scope-reader.js';
-import { DamageScan } from './damage-scan.js';
+import { DamageScan, ScopePasses } from './damage-scan.js';
 import { deleteIfEnded } from './ended-scopes.js';
 import { JobRounds } from './job-rounds.js';
 import { ReleaseWatcher } from './release-watcher.js';
-import { ScopePasses } from './scope-passes.js';
 
 const INTERVAL_MS = 1000;
 /** A gate that does not answer within this time is undecided. */

@@ -5,8 +5,7 @@ import { removedPath } from '../records/paths.js';
 import { withLastRelease } from '../records/release-counter.js';
 import { ScopeIndex } from '../store/maintenance/scope-index.js';
 import type { Scope } from '../values/names.js';
-import type { ConfigClient } from '../znodes/client-port.js';
-import { childrenOf } from '../znodes/ensure-znodes.js';
+import { childrenOf, type ConfigClient } from '../znodes/client-port.js';
 import type { ScopeReader } from '../znodes/scope-reader.js';
 
 /** For this long, a removed configuration can be rolled back. */

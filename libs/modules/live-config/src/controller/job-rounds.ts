@@ -2,8 +2,7 @@ import type { Client, Fence } from '@corral/client';
 import { PlatformJob, type Term } from '@corral/presence';
 import { type HostClock, keepTrying } from '@corral/timing';
 import { InvalidInputError } from '../values/errors.js';
-import type { ConfigClient } from '../znodes/client-port.js';
-import { ensureZnode } from '../znodes/ensure-znodes.js';
+import { type ConfigClient, ensureZnode } from '../znodes/client-port.js';
 
 export interface JobRoundsOptions {
   /** The platforms stand for election below this znode. */

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { Ack } from '../records/ack.js';
 import { EMPTY_RECORD } from '../records/record.js';
-import { RejectionTrial } from './rejection-trial.js';
+import { RejectionTrial } from './release-watcher.js';
 
 it.each([
   ['rejects it', 2, 5, { rejectedBy: 'a' }],

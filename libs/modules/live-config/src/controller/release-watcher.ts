@@ -2,19 +2,20 @@ import type { Logger } from '@corral/primitives';
 import type { HostClock } from '@corral/timing';
 import { changesBetween } from '../plan/draft.js';
 import { CONTROLLER } from '../plan/supplies.js';
+import { needsRestart } from '../records/needs-restart.js';
 import type { ReleaseRecord } from '../records/record.js';
 import { basesOf, isAlerting } from '../records/release-watch.js';
-import { groupsOf } from '../rollout/groups.js';
+import { type Fleet, groupsOf } from '../rollout/groups.js';
 import { levelOf } from '../rollout/trials.js';
 import { WatchJudge } from '../rollout/watch/watch-judge.js';
 import type { ConfigStore } from '../store/config-store.js';
 import type { Rollouts } from '../store/publishing/rollouts.js';
+import { answerOf, releaseOf } from '../store/subscribers/acknowledgement.js';
 import type { Subscribers } from '../store/subscribers/subscribers.js';
 import { LiveConfigError } from '../values/errors.js';
 import { describeScope, type Scope } from '../values/names.js';
 import { type AudienceSources, readAudience } from '../znodes/read-audience.js';
 import type { CurrentZnode } from '../znodes/scope-reader.js';
-import { RejectionTrial } from './rejection-trial.js';
 
 export interface WatcherParts extends AudienceSources {
   readonly store: Pick<ConfigStore, 'emergencyRollback'>;
@@ -146,4 +147,47 @@ export class ReleaseWatcher {
 function repeatedBy({ author, changes, parent, rollbackOf }: ReleaseRecord): number {
   if (rollbackOf !== undefined) return author === CONTROLLER ? rollbackOf : 0;
   return changes.length === 0 ? parent : 0;
+}
+
+// A replica may find out only by running a release that it is bad. If that release stayed current, the next restart would leave no replica
+// to show a new process what else to start on. So a release is on trial until each application has a replica that runs it.
+
+/** A replica that has not answered within this time is frozen, and must not keep the controller reading. */
+const TRIAL_MS_MAX = 900_000;
+
+type TrialVerdict = 'open' | 'over' | { readonly rejectedBy: string };
+
+export class RejectionTrial {
+  /** The first replica of each application that has rejected the release. It counts even if it has left since. */
+  readonly #rejecters = new Map<string, string>();
+  readonly #accepting = new Set<string>();
+
+  /** `record` is the release that has made the last change, and `offer` is that release, or the withdrawal that has restored it. */
+  step(
+    scope: Scope,
+    { offer, record }: Readonly<Record<'offer' | 'record', ReleaseRecord>>,
+    fleet: Fleet,
+    wallClockMs: number,
+  ): TrialVerdict {
+    const undecided = new Set<string>();
+    for (const [application, replicas] of fleet) {
+      for (const replica of replicas) {
+        if (!record.changes.some(({ profile }) => profile === undefined || replica.profiles.includes(profile)))
+          continue;
+        const answer = answerOf(replica, scope, record.release);
+        // A replica that has never started may reject everything, and must not lead Corral back through the whole history.
+        if (offer.release !== record.release && releaseOf(scope, replica) === 0) continue;
+        // A rejection of the withdrawn release says nothing about the restored one.
+        if (answer === 'failed' && releaseOf(scope, replica.failed!) < offer.release) undecided.add(application);
+        else if (answer === 'failed' && !needsRestart(replica.failed!.error)) {
+          if (!this.#rejecters.has(application)) this.#rejecters.set(application, replica.instanceId);
+        } else if (answer === 'lagging') undecided.add(application);
+        else this.#accepting.add(application);
+      }
+    }
+    for (const [application, rejectedBy] of this.#rejecters)
+      if (!this.#accepting.has(application) && !undecided.has(application)) return { rejectedBy };
+    const isOpen = [...undecided].some((application) => !this.#accepting.has(application));
+    return isOpen && wallClockMs - offer.createdAtMs < TRIAL_MS_MAX ? 'open' : 'over';
+  }
 }

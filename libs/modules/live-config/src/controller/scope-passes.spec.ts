@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { ScopePasses } from './scope-passes.js';
+import { ScopePasses } from './damage-scan.js';
 
 describe('passes over all scopes', () => {
   it('visit each scope once, in slices of a fixed size, and rest for the remainder of their interval', async () => {

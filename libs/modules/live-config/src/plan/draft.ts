@@ -6,17 +6,15 @@ import type { DocumentEntry, ReleaseRecord, Supply } from '../records/record.js'
 import type { DocumentChangeInfo, OutsideEdit, ReleaseResult } from '../records/types.js';
 import { Pace } from '../values/background/pace.js';
 import type { TimeBudget } from '../values/background/run-in-background.js';
-import { checkFlag, checkOneOf } from '../values/check-value.js';
+import { checkFlag, checkOneOf, checkOptionNames } from '../values/check-value.js';
 import { type DocumentChange, type DocumentDelete, type DocumentWrite, SOURCE_FORMATS } from '../values/documents.js';
 import { ENCRYPT_MARK, type EncryptableDocument } from '../values/encryption/encrypted-document.js';
 import { isEncrypted, MASK } from '../values/encryption/encrypted-value.js';
 import type { KeyRing } from '../values/encryption/key-ring.js';
 import { InvalidInputError, NotFoundError, TooLargeError } from '../values/errors.js';
-import { leavesOf } from '../values/json-pointer.js';
 import { limits } from '../values/limits.js';
 import { byId, checkDocumentKey, documentId, KEY_TABLE, PROPERTIES_DOCUMENT, type Scope } from '../values/names.js';
-import { checkOptionNames } from '../values/option-names.js';
-import type { ConfigValue } from '../values/tree.js';
+import { type ConfigValue, leavesOf } from '../values/tree.js';
 
 /** For each document. */
 const WARNINGS_MAX = 10;

@@ -5,9 +5,9 @@
 import { InvalidInputError } from '../values/errors.js';
 import { documentId } from '../values/names.js';
 import type { ConfigValue } from '../values/tree.js';
-import { reveal, type Side, sideOf } from './document-keys.js';
 import type { PreparedChange } from './draft.js';
 import type { Change, State } from './inputs.js';
+import { reveal, type Side, sideOf } from './key-reader.js';
 import { isSameValue } from './merge-keys.js';
 import { filesInForce, FOLDER } from './supplies.js';
 

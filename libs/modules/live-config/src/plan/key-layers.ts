@@ -10,8 +10,7 @@ import type { EffectiveKey } from '../values/keys/types.js';
 import type { Scope } from '../values/names.js';
 import { mergeLayers, REMOVE_MARK } from '../values/removals.js';
 import { type ConfigTree, type ConfigValue, isTree } from '../values/tree.js';
-import { asStored, clearLevels, levelDocument } from '../znodes/levels.js';
-import { mapLeaves } from '../znodes/masked-level.js';
+import { asStored, clearLevels, levelDocument, mapLeaves } from '../znodes/levels.js';
 
 /** A document with its values. If it is encrypted as a whole, they are in the clear, so only `maskedValue` may pass them on. */
 export interface KeyLayer {

@@ -1,11 +1,14 @@
 import { rewriteSecrets } from '../records/offload.js';
-import { EMPTY_RECORD, type ReleaseRecord } from '../records/record.js';
+import { type DocumentEntry, EMPTY_RECORD, type ReleaseRecord } from '../records/record.js';
 import type { DocumentKeyName } from '../records/types.js';
 import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
+import { isEncrypted } from '../values/encryption/encrypted-value.js';
 import { type ChangedKey, changedKeysOf, differingNames, type FlatKeys, flatKeysOf } from '../values/keys/key-names.js';
 import { documentId } from '../values/names.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 import type { Draft } from './draft.js';
+import type { State } from './inputs.js';
+import { placedKeysOf, type PlacedValue } from './merge-keys.js';
 import { inlineOf } from './release-check.js';
 import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
 import { readIntact, type SecretsContext, unlessUnreadable } from './secret-holders.js';
@@ -80,4 +83,23 @@ export class KeyReader {
     }
     return changed;
   }
+}
+
+// Reads the keys of stored documents for a merge.
+
+/** A document with its secrets revealed. */
+export interface Side {
+  readonly document?: EncryptableDocument;
+  readonly keys: Map<string, PlacedValue>;
+}
+
+export const sideOf = async (entry: DocumentEntry | undefined, state: State): Promise<Side> =>
+  reveal(entry && (await state.read(entry)), state);
+
+/** A secret that cannot be decrypted keeps its ciphertext. */
+export async function reveal(stored: EncryptableDocument | undefined, { keys, scope }: SecretsContext): Promise<Side> {
+  if (stored === undefined) return { keys: new Map() };
+  const document = (await rewriteSecrets('reveal', stored, scope, keys).catch(unlessUnreadable)) ?? stored;
+  const value = isEncrypted(document.content) ? document.content : await valuesOf(document, scope);
+  return { document, keys: isTree(value) ? placedKeysOf(value) : new Map([[WHOLE_DOCUMENT, { path: [], value }]]) };
 }

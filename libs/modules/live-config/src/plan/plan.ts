@@ -9,25 +9,26 @@
 import { rewriteSecrets } from '../records/offload.js';
 import type { ReleaseRecord, Supply } from '../records/record.js';
 import type { TimeBudget } from '../values/background/run-in-background.js';
-import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
+import type { SourceFormat } from '../values/documents.js';
+import { overridesDocument } from '../values/effective.js';
+import { type EncryptableDocument, hasEncryptedValues } from '../values/encryption/encrypted-document.js';
 import { InvalidInputError } from '../values/errors.js';
-import { isBlank } from '../values/formats/blank.js';
-import { DeclaredKeys } from '../values/keys/declared-keys.js';
-import { byId, documentId } from '../values/names.js';
-import type { ConfigValue } from '../values/tree.js';
+import { DeclaredKeys, unreadInWords } from '../values/keys/declared-keys.js';
+import { byId, describeScope, documentId } from '../values/names.js';
+import { type ConfigValue, leavesOf } from '../values/tree.js';
+import { warnOfEach } from './application-warnings.js';
 import { applyChanges, type Draft, prepareChanges, type PreparedChange } from './draft.js';
 import { identifyFile } from './file-identity.js';
 import type { Change, State } from './inputs.js';
 import { keepSecrets } from './keep-secrets.js';
-import { KeyReader } from './key-reader.js';
+import { KeyReader, reveal } from './key-reader.js';
 import { type MergedFile, mergeFile } from './merge-file.js';
-import { checkEffect, checkKeepsFiles, checkSpelling } from './refusals.js';
+import { isSameValue, isSecret } from './merge-keys.js';
+import { checkEffect, checkKeepsFiles, checkSpelling, type Surroundings } from './refusals.js';
 import { withSchemas } from './release-builders.js';
 import { resolveEdits } from './resolve-edits.js';
-import { findSecretCopies } from './secret-copies.js';
 import { readInherited, readIntact, type SecretsContext, unlessUnreadable } from './secret-holders.js';
 import { fileOf, NO_SUPPLIES, readSupplies } from './supplies.js';
-import { checkReaders } from './unread-keys.js';
 
 export interface Plan {
   readonly draft: Draft;
@@ -183,4 +184,84 @@ function withSupplyOf(
     [...draft.contents, ...written.map(({ content }) => content)].map((each) => [each.ref.hash, each]),
   );
   return { ...draft, contents: [...contents.values()], supply: { file, ...supply } };
+}
+
+// A secret is often replaced because it has leaked, so a copy of the old one must not stay in force above the new one.
+
+/** Describes each profile and application that overrides a replaced secret with its old value. Any other value is a secret of its own. */
+async function findSecretCopies(
+  document: EncryptableDocument,
+  { after, before, reader: { context } }: Surroundings,
+): Promise<string[]> {
+  const { reader, scope, signal } = context;
+  const stronger = after.filter((each) => overridesDocument(each, document));
+  if (!hasEncryptedValues(document.content) || (scope.application !== undefined && stronger.length === 0)) return [];
+  const [old, fresh] = [await reveal(before.get(documentId(document)), context), await reveal(document, context)];
+  // A key may be a list, with secrets among other values.
+  const replaced = [...old.keys].flatMap(([name, { value }]) => {
+    const now = new Map(leavesOf(fresh.keys.get(name)?.value ?? null));
+    const isReplaced = (at: string, leaf: ConfigValue): boolean =>
+      fresh.keys.has(name) && (document.encrypted || isSecret(now.get(at))) && !isSameValue(leaf, now.get(at));
+    return [...leavesOf(value)].flatMap(([at, leaf]) => (isReplaced(at, leaf) ? [{ name, leaf }] : []));
+  });
+  if (replaced.length === 0) return [];
+  const copiesIn = async (documents: readonly EncryptableDocument[], within: SecretsContext): Promise<string[]> => {
+    const copies: string[] = [];
+    for (const each of documents) {
+      const { keys } = await reveal(each, within);
+      for (const { leaf, name } of replaced)
+        if (keys.has(name) && [...leavesOf(keys.get(name)!.value)].some(([, own]) => isSameValue(leaf, own)))
+          copies.push(`${describeScope(within.scope)} keeps the old ${name} in its document ${documentId(each)}`);
+    }
+    return copies;
+  };
+  if (scope.application !== undefined) return copiesIn(stronger, context);
+  const ofApplications = await warnOfEach(context, async (own) => {
+    const { inline, record } = await reader.stable(own, signal);
+    const within = { ...context, scope: own, inline };
+    return copiesIn(await readIntact(record.documents, within), within);
+  });
+  return [...(await copiesIn(stronger, context)), ...ofApplications];
+}
+
+/** The search for a similar name is slow, so a file with more new keys than this has only the first ones checked. */
+const SEARCHES_MAX = 200;
+
+/**
+ * Refuses a new key that nobody reads and that looks like a misspelling of a declared one. Other unread keys get a note, because
+ * configuration often precedes its code. The defaults of a namespace are never refused, because one team's declaration must not block
+ * another team's release.
+ * @throws InvalidInputError
+ */
+async function checkReaders(
+  document: EncryptableDocument,
+  { authored, before, edited, reader }: Surroundings,
+  declared: DeclaredKeys,
+  mayRefuse: boolean,
+): Promise<string[]> {
+  if (!declared.isComplete || document.format === 'text') return [];
+  const id = documentId(document);
+  const changed = await reader.changedKeys(before.get(id), document);
+  const unread = changed.map(({ name }) => name).filter((name) => declared.isUnread(name));
+  if (unread.length === 0) return [];
+  const stored = await Promise.all([...before.values()].map((each) => reader.keysOf(each)));
+  // The author of a file that has both names, such as `host` and `hosts`, knows the difference.
+  const written = await reader.keysOf(edited ? undefined : authored.get(id));
+  for (const name of mayRefuse ? unread.slice(0, SEARCHES_MAX) : []) {
+    const meant = stored.some((keys) => keys.has(name)) ? undefined : declared.meantBy(name);
+    if (meant !== undefined && !written.has(meant))
+      throw new InvalidInputError(name, `is read by no running replica; write ${meant}, or pass --force for a new key`);
+  }
+  return [unreadInWords(unread)];
+}
+
+/**
+ * Whether a document says nothing at all, as the output of a failed generator does: it has only comments, YAML's markers, or `null`.
+ * `{}` is how to ask for no values.
+ */
+export function isBlank(format: SourceFormat, content: string): boolean {
+  const blankLine = format === 'text' ? /^$/u : /^(?:---|\.\.\.|null|~)?\s*(?:#.*)?$/u;
+  // Lazily, because a document may have megabytes.
+  for (const [line] of content.matchAll(/\S[^\r\n]*/gu)) if (!blankLine.test(line.trim())) return false;
+  return true;
 }

@@ -1,10 +1,9 @@
 import { type JudgingOptions, WATCH_MS_MAX, WATCH_MS_MIN } from '../records/release-watch.js';
 import { AUTO, checkRolloutSpec, objectAt, type RolloutSpec } from '../records/rollout-spec.js';
-import { checkFlag, checkWhole } from '../values/check-value.js';
+import { checkFlag, checkOptionNames, checkWhole } from '../values/check-value.js';
 import { InvalidInputError, TooLargeError } from '../values/errors.js';
 import { limits } from '../values/limits.js';
 import { checkName, checkText } from '../values/names.js';
-import { checkOptionNames } from '../values/option-names.js';
 
 const STRATEGIES_MAX = 32;
 

@@ -9,8 +9,7 @@ import type { EncryptableDocument } from '../values/encryption/encrypted-documen
 import type { KeyRing } from '../values/encryption/key-ring.js';
 import type { Scope } from '../values/names.js';
 import { type ConfigValidator, knownProfileSets, validateProposal } from '../values/validation/validate.js';
-import { type ConfigClient, withSignal } from '../znodes/client-port.js';
-import { childrenOf } from '../znodes/ensure-znodes.js';
+import { childrenOf, type ConfigClient, withSignal } from '../znodes/client-port.js';
 import { levelDocument, readDocuments, type Reading, readSchemas } from '../znodes/levels.js';
 import type { ScopeReader } from '../znodes/scope-reader.js';
 import { skipUnreadable } from './application-warnings.js';

@@ -4,7 +4,7 @@ import { convertInBackground, rewriteSecrets } from '../records/offload.js';
 import type { ReleaseRecord } from '../records/record.js';
 import { workOf } from '../values/background/pace.js';
 import { runWithin, type TimeBudget } from '../values/background/run-in-background.js';
-import { checkOneOf } from '../values/check-value.js';
+import { checkOneOf, checkOptionNames } from '../values/check-value.js';
 import type { DocumentChange } from '../values/documents.js';
 import {
   type EditableDocument,
@@ -21,7 +21,6 @@ import type { EffectiveKey, KeyEdit } from '../values/keys/types.js';
 import { limits } from '../values/limits.js';
 import { valueAt } from '../values/look-up.js';
 import { checkName, checkText, documentId } from '../values/names.js';
-import { checkOptionNames } from '../values/option-names.js';
 import type { ConfigValue } from '../values/tree.js';
 import { unlessDenied } from '../znodes/client-port.js';
 import { readSchemas } from '../znodes/levels.js';

@@ -4,10 +4,9 @@ import type { Scope } from '../values/names.js';
 import type { EncodedContent } from './content.js';
 import type { ReleaseRef } from './record.js';
 import { earlierReleaseFor, type ReleaseWatch } from './release-watch.js';
-import type { InstanceIdentity } from './rollout-spec.js';
+import { decodeStages, type InstanceIdentity } from './rollout-spec.js';
 import type { RolloutOutcome, RolloutState } from './rollout-state.js';
 import { seesCandidate } from './select.js';
-import { decodeStages } from './stored-stages.js';
 import type { Removal, ScopeStatus } from './types.js';
 
 /** What the one mutable znode of a scope says. Every change of it is a write with its version, so two who change it cannot both win. */

@@ -1,8 +1,7 @@
-import { checkNumber } from '../values/check-value.js';
+import { checkNumber, checkOptionNames } from '../values/check-value.js';
 import { InvalidInputError, TooLargeError } from '../values/errors.js';
 import { limits } from '../values/limits.js';
 import { checkName } from '../values/names.js';
-import { checkOptionNames } from '../values/option-names.js';
 
 /** Selects the instances that have all of these labels. Each label has one value, or a list of which any may match. */
 interface ByLabels {
@@ -18,7 +17,7 @@ interface ByPercent {
 export type StageSelector = ByLabels | ByPercent | (ByLabels & ByPercent);
 
 /** This label is reserved, because `decodeStages` reads a percentage from it. */
-export const PERCENT_LABEL = 'corral.stage-percent';
+const PERCENT_LABEL = 'corral.stage-percent';
 
 /** One step of a rollout. Stages are cumulative. */
 export interface StageSpec {
@@ -124,4 +123,27 @@ function checkSelector(select: Partial<ByLabels & ByPercent> | undefined, field:
     }
   }
   return percent === undefined ? { labels } : { labels, percent };
+}
+
+// Reads the forms in which releases up to 0.6.0 store stages. A damaged record is passed through, for its reader to report.
+
+/** A stage that counts its seats was stored as one of 0 %, with its percentage in `seatPercent`. */
+type StoredStage = StageSpec & { readonly seatPercent?: number };
+
+export function decodeStages<Spec extends RolloutSpec>(spec: Spec): Spec {
+  return Array.isArray(spec?.stages) ? { ...spec, stages: spec.stages.map(decodeStage) } : spec;
+}
+
+function decodeStage(stored: StoredStage): StageSpec {
+  const { seatPercent, ...stage } = { ...stored, select: decodeSelector(stored?.select) };
+  if (seatPercent === undefined) return stage;
+  // A percentage above 0 was raised to reach a canary, so the stage selects by hash.
+  if ('percent' in stage.select && stage.select.percent > 0) return { ...stage, requestedPercent: seatPercent };
+  return { ...stage, select: { ...stage.select, percent: seatPercent } };
+}
+
+/** The percentage of a selector with labels was stored as one more label. */
+function decodeSelector(select: StageSelector): StageSelector {
+  const { [PERCENT_LABEL]: percent, ...labels } = (select as { labels?: Record<string, string> })?.labels ?? {};
+  return percent === undefined ? select : { labels, percent: Number(percent) };
 }

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { Ack } from '../records/ack.js';
+import { decodeStages } from '../records/rollout-spec.js';
 import { type RolloutState, startRollout } from '../records/rollout-state.js';
-import { decodeStages } from '../records/stored-stages.js';
 import { groupsOf } from './groups.js';
 import { beginStage, selectedOf } from './seats.js';
 

@@ -9,11 +9,9 @@ import type {
   RemoveOptions,
   RollbackOptions,
 } from '../records/types.js';
-import { checkWhole } from '../values/check-value.js';
+import { checkOptionNames, checkWhole } from '../values/check-value.js';
 import { checkText } from '../values/names.js';
-import { checkOptionNames } from '../values/option-names.js';
-import type { ConfigClient } from '../znodes/client-port.js';
-import { clockOf } from '../znodes/clock.js';
+import { clockOf, type ConfigClient } from '../znodes/client-port.js';
 
 const STORE_OPTIONS: OptionNames<ConfigStoreOptions> = {
   author: true,

@@ -1,6 +1,6 @@
 /** Why a subscriber has no configuration to start with, in words. */
 import { CallTimeoutError, type UnreachedServer } from '@corral/client';
-import { isKeyMissingText } from '../values/encryption/key-missing.js';
+import { isKeyMissingText } from '../values/encryption/encrypted-value.js';
 import { ConfigNotReadyError } from '../values/errors.js';
 import { describeScope, type Scope } from '../values/names.js';
 import type { SubscriptionFailure } from './types.js';

@@ -1,7 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { toDetails } from '../records/acknowledgement.js';
-import { currentSnapshot, initialState, type SubscriptionEvent, transition } from './state.js';
-import { deriveStatus } from './status.js';
+import { currentSnapshot, deriveStatus, initialState, type SubscriptionEvent, transition } from './state.js';
 import type { ConfigSnapshot } from './types.js';
 
 const numbers = (release: number) => ({ release, defaultsRelease: 0 });

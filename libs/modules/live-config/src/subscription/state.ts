@@ -5,7 +5,9 @@
  *     phase:    waiting -> running -> [applying -> running ->] notifying -> running
  *     verdict:  open -> settled | invalid -> open
  */
-import { isSame, type ReleaseNumbers } from '../records/acknowledgement.js';
+import { isSame, NO_RELEASE, type ReleaseNumbers, type Remarks } from '../records/acknowledgement.js';
+import type { Reservations } from '../records/needs-restart.js';
+import type { SubscriberStatus } from './release-source.js';
 import type { ConfigSnapshot, SubscriptionFailure } from './types.js';
 
 /** The snapshot that the program runs, which its handlers have accepted. */
@@ -19,7 +21,7 @@ export interface InForce {
 }
 
 /** What the program runs, and what is about to replace that. */
-export type Phase =
+type Phase =
   | { readonly name: 'waiting'; readonly inForce?: undefined }
   | { readonly name: 'running'; readonly inForce: InForce }
   /** The option `apply` is putting `next` into effect. The program still reads the old snapshot. */
@@ -33,7 +35,7 @@ export type Phase =
   | { readonly name: 'notifying'; readonly inForce: InForce; readonly next: ConfigSnapshot };
 
 /** What the subscription has decided about the wanted releases. Only other releases, or an open verdict, are a reason to reload. */
-export type Verdict<Releases> =
+type Verdict<Releases> =
   | { readonly name: 'open'; readonly releases?: undefined; readonly isSkipOver?: undefined }
   /** The releases were taken, skipped or rejected. `invalid` means that the validators rejected them, so that a retry does no damage. */
   | {
@@ -164,4 +166,52 @@ export function currentSnapshot({ phase }: SubscriptionState<unknown>): ConfigSn
 /** Whether both releases are known, and are the same. */
 export function isSameIfGiven(one: ReleaseNumbers | undefined, other: ReleaseNumbers | undefined): boolean {
   return one !== undefined && other !== undefined && isSame(one, other);
+}
+
+// Derives what a subscription reports from its state.
+
+/** What the program has said about itself. */
+export interface ProgramFacts {
+  /** Whether the process gives no sign of life, although it may only be busy. */
+  readonly isBlocked: boolean;
+  /** Whether the program cannot vouch for any release. */
+  readonly isAlwaysUnconfirmed: boolean;
+  readonly validates: boolean;
+  readonly declaration?: string | undefined;
+  readonly countsRequests: boolean;
+  readonly countProblem?: string | undefined;
+}
+
+export function deriveStatus(
+  state: SubscriptionState<unknown>,
+  program: ProgramFacts,
+  { isRestartPending, isUnconfirmed, restartReason }: Reservations,
+  counts: Remarks['counts'],
+): SubscriberStatus {
+  const { health, phase, refused } = state;
+  const { numbers, replaced } = phase.inForce ?? {};
+  // A release that waits for a restart does not run yet, although the program can read it.
+  const running = restartReason === undefined ? numbers : (replaced ?? NO_RELEASE);
+  const retracted = isSameIfGiven(running, refused) ? refused : undefined;
+  const doubts = [phase.inForce?.isUnconfirmed, program.isAlwaysUnconfirmed, isRestartPending, isUnconfirmed];
+  const { countProblem, countsRequests, declaration, validates } = program;
+  return {
+    running,
+    failure: state.failure ?? (restartReason === undefined ? undefined : { ...numbers!, error: restartReason }),
+    retracted,
+    replaced,
+    isStarting: health === 'starting' && replaced === undefined,
+    isDeferring: state.deferred !== undefined,
+    isBlocked: program.isBlocked,
+    isHealthy: health === 'healthy',
+    hasJudged: state.verdict.name !== 'open',
+    remarks: {
+      isHarmed: isSameIfGiven(retracted ?? state.failure, state.harmful) || undefined,
+      unconfirmed: doubts.includes(true) || undefined,
+      counts,
+      abilities: { countsRequests: countsRequests && countProblem === undefined, countProblem, validates, declaration },
+      restartPending: isRestartPending === true || undefined,
+      restarting: phase.name === 'applying' ? phase.isCanaryRestart : undefined,
+    },
+  };
 }

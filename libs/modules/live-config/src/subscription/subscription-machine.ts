@@ -26,18 +26,19 @@ import { ReloadSchedule } from './following/reload-schedule.js';
 import { startRejected } from './not-ready.js';
 import type { Choice, ReleaseSource, Subscriber, SubscriberStatus } from './release-source.js';
 import { CopyKeeper } from './snapshots/copy-keeper.js';
-import { effectiveSnapshot } from './snapshots/effective-snapshot.js';
 import { SnapshotStream } from './snapshots/snapshot-stream.js';
+import { effectiveSnapshot } from './snapshots/snapshot.js';
 import {
   currentSnapshot,
+  deriveStatus,
   type InForce,
   initialState,
   isSameIfGiven,
+  type ProgramFacts,
   type SubscriptionEvent,
   type SubscriptionState,
   transition,
 } from './state.js';
-import { deriveStatus, type ProgramFacts } from './status.js';
 import type { SubscriptionSettings } from './subscription-settings.js';
 import type { CloseOptions, ConfigSnapshot, SubscriptionFailure } from './types.js';
 

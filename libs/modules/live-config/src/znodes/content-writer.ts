@@ -1,8 +1,7 @@
 import { type MultiOperation, ops } from '@corral/client';
 import { type EncodedContent, splitContent } from '../records/content.js';
 import type { ScopePaths } from '../records/paths.js';
-import { type ConfigClient, withSignal } from './client-port.js';
-import { childrenOf, createIfAbsent } from './ensure-znodes.js';
+import { childrenOf, type ConfigClient, createIfAbsent, withSignal } from './client-port.js';
 import { partPath } from './scope-reader.js';
 
 /** What a create adds to a request besides its path and data: the header and a usual ACL. */

@@ -9,8 +9,7 @@ import {
 import { releaseOfName, releasePath, type ScopePaths } from '../records/paths.js';
 import { decodeRecordZnode, type ReleaseRecord, type ReleaseRef, splitRecordZnode } from '../records/record.js';
 import { IntegrityError } from '../values/errors.js';
-import { type ConfigClient, withSignal } from './client-port.js';
-import { childrenOf } from './ensure-znodes.js';
+import { childrenOf, type ConfigClient, withSignal } from './client-port.js';
 
 /*
  * The current release is the one znode without which no release can be seen. So every write of it writes a backup, in the same multi, into the

@@ -5,8 +5,7 @@ import type { ScopePaths } from '../records/paths.js';
 import { boundDeclaration, encodeDeclaration, isDeclarationId } from '../values/keys/declaration.js';
 import { DeclaredKeys } from '../values/keys/declared-keys.js';
 import { jsonIn } from '../values/keys/key-names.js';
-import { type ConfigClient, hasCode, withSignal } from './client-port.js';
-import { childrenOf, createIfAbsent, ensureZnode } from './ensure-znodes.js';
+import { childrenOf, type ConfigClient, createIfAbsent, ensureZnode, hasCode, withSignal } from './client-port.js';
 import { readAcks, readEach } from './read-acks.js';
 
 /** An application keeps at most this many declarations that no subscriber names, each for at most this long. */

@@ -6,8 +6,7 @@ import { ErrorCode, nodeName } from '@corral/model';
 import type { Ack } from '../records/ack.js';
 import { decodeEnding, encodeEnding, type Ending, type EndingData, endingNameOf } from '../records/ending.js';
 import type { ScopePaths } from '../records/paths.js';
-import { type ConfigClient, hasCode, withSignal } from './client-port.js';
-import { childrenOf, ensureZnode } from './ensure-znodes.js';
+import { childrenOf, type ConfigClient, ensureZnode, hasCode, withSignal } from './client-port.js';
 import { readAcks, readEach } from './read-acks.js';
 
 /** How many endings an application keeps. */

@@ -7,10 +7,11 @@ import { budgetOf } from '../values/background/run-in-background.js';
 import type { StoredDocument } from '../values/documents.js';
 import type { LevelDocument } from '../values/effective.js';
 import { decryptDocument, hasEncryptedValues } from '../values/encryption/encrypted-document.js';
+import { keyIdOf, MASK, maskTokens } from '../values/encryption/encrypted-value.js';
 import type { KeyRing } from '../values/encryption/key-ring.js';
 import { parseContent } from '../values/formats/parse.js';
 import { documentId, type DocumentKey, type Scope } from '../values/names.js';
-import type { ConfigValue } from '../values/tree.js';
+import { type ConfigValue, isTree } from '../values/tree.js';
 import type { ScopeReader } from './scope-reader.js';
 
 /** What contents are needed for, and where they may be at hand. */
@@ -92,7 +93,7 @@ export async function decryptAhead(
 }
 
 /** What a document's value is read from. */
-export type LevelSource = Pick<StoredDocument, 'profile' | 'name' | 'format' | 'content' | 'encrypted'> & {
+type LevelSource = Pick<StoredDocument, 'profile' | 'name' | 'format' | 'content' | 'encrypted'> & {
   /** Only when the content is, byte for byte, the stored one with this hash: then it is parsed once for all of this process. */
   readonly contentHash?: string;
   /** If it was parsed ahead. */
@@ -165,4 +166,28 @@ export function storedDocument(
 ): StoredDocument {
   const key = profile === undefined ? { name } : { profile, name };
   return { ...key, format, content, hash, sizeBytes, encrypted: isEncrypted };
+}
+
+/**
+ * A document with `{encrypted}` in the place of every secret. One that is encrypted whole keeps its names if the key is at hand:
+ * without them, values that it overrides would be shown as effective.
+ */
+export function maskedLevel(document: StoredDocument, scope: Scope, keys: KeyRing | undefined): LevelDocument {
+  const { content, encrypted } = document;
+  if (!encrypted) {
+    const level = levelDocument(asStored(document));
+    if (!hasEncryptedValues(content)) return level;
+    const value = mapLeaves(level.value, (leaf) => (typeof leaf === 'string' ? maskTokens(leaf) : leaf));
+    return { ...level, content: maskTokens(content), value };
+  }
+  const hasKey = keys?.key(keyIdOf(content) ?? '') !== undefined;
+  if (!hasKey) return levelDocument({ ...document, format: 'text', content: MASK });
+  const level = levelDocument(clearDocument(document, scope, keys));
+  return { ...level, content: MASK, value: mapLeaves(level.value, () => MASK) };
+}
+
+export function mapLeaves(value: ConfigValue, change: (leaf: ConfigValue) => ConfigValue): ConfigValue {
+  if (Array.isArray(value)) return (value as readonly ConfigValue[]).map((item) => mapLeaves(item, change));
+  if (!isTree(value)) return change(value);
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, mapLeaves(item, change)]));
 }

@@ -15,9 +15,8 @@ import {
 } from '../records/record.js';
 import { IntegrityError, NotFoundError } from '../values/errors.js';
 import { describeScope, type Scope } from '../values/names.js';
-import { type ConfigClient, withSignal } from './client-port.js';
+import { childrenOf, type ConfigClient, withSignal } from './client-port.js';
 import { recoverCurrentRelease, releasesIn } from './current-release-recovery.js';
-import { childrenOf } from './ensure-znodes.js';
 import { SecretRecords } from './secret-records.js';
 
 /** A current release, with the znode version that a write must expect. The version is `undefined` while the znode is absent. */

@@ -7,8 +7,7 @@ import { ErrorCode } from '@corral/model';
 import { decodeRecord, encodeRecord } from '@corral/primitives';
 import { secretsPath } from '../records/paths.js';
 import type { SecretMemory } from '../values/encryption/secret-rule.js';
-import { type ConfigClient, hasCode, unlessDenied, withSignal } from './client-port.js';
-import { ensureZnode } from './ensure-znodes.js';
+import { type ConfigClient, ensureZnode, hasCode, unlessDenied, withSignal } from './client-port.js';
 
 /** A full record forgets its oldest keys. A key that is a secret now stays one in its own scope all the same. */
 const SHAPES_MAX = 2000;

@@ -1,7 +1,7 @@
 import { type CallOptions, type Client, NodeExistsError } from '@corral/client';
 import { withinTimeout } from '@corral/client/internal';
 import { checkPlace } from '../check-path.js';
-import { foreignAncestor } from '../contenders/foreign-znode-error.js';
+import { foreignAncestor } from '../contenders/contender.js';
 import { Wakeup } from '../contenders/wakeup.js';
 import { untilAnswered } from '../session-trouble.js';
 import { deleteIfAny } from '../update-znode.js';

@@ -5,8 +5,7 @@ import type { Zxid } from '@corral/primitives';
 import { unlessAborted } from '@corral/timing';
 import { randomUUID } from 'node:crypto';
 import { checkPlace } from '../check-path.js';
-import { leave } from '../contenders/contender.js';
-import { foreignAncestor, ForeignZnodeError } from '../contenders/foreign-znode-error.js';
+import { foreignAncestor, ForeignZnodeError, leave } from '../contenders/contender.js';
 import { Wakeup } from '../contenders/wakeup.js';
 import { untilAnswered } from '../session-trouble.js';
 

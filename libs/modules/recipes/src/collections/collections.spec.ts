@@ -1,12 +1,11 @@
-import { RecipeStage } from '@corral/client/testing';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { InvalidPathError } from '@corral/client';
+import { RecipeStage } from '@corral/client/testing';
 import { OpCode } from '@corral/model';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { InvalidValueError } from '../shared-value/codec.js';
 import type { CollectionChange } from './shared-collection.js';
+import { SharedMap, SharedSet } from './shared-keys.js';
 import { SharedList } from './shared-list.js';
-import { SharedMap } from './shared-map.js';
-import { SharedSet } from './shared-set.js';
 
 const PATH = '/flags';
 

@@ -1,9 +1,9 @@
-import { undefinedIfMissing } from '@corral/client/internal';
-import { randomUUID } from 'node:crypto';
 import type { CallOptions } from '@corral/client';
+import { undefinedIfMissing } from '@corral/client/internal';
 import { childPath, nodeName } from '@corral/model';
-import { foreignAncestor } from '../contenders/foreign-znode-error.js';
+import { randomUUID } from 'node:crypto';
 import { inOrder } from '../contenders/contender-order.js';
+import { foreignAncestor } from '../contenders/contender.js';
 import { isSessionTrouble, untilAnswered } from '../session-trouble.js';
 import { deleteIfAny } from '../update-znode.js';
 import { SharedCollection } from './shared-collection.js';

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import {
   type CallOptions,
   type Client,
@@ -21,14 +20,15 @@ import {
 } from '@corral/client/internal';
 import { childPath, nodeName } from '@corral/model';
 import { encodeRecord } from '@corral/primitives';
-import { foreignAncestor } from '../contenders/foreign-znode-error.js';
+import { randomUUID } from 'node:crypto';
 import { checkPlace, pathOfId } from '../check-path.js';
-import { ZnodeCodec } from '../shared-value/codec.js';
+import { isOvertaken } from '../compare-and-set.js';
+import { foreignAncestor } from '../contenders/contender.js';
 import { Election } from '../election/election.js';
 import type { Group } from '../membership/group.js';
-import { watchCache } from '../tree-cache/watch-cache.js';
 import { isSessionTrouble, untilAnswered } from '../session-trouble.js';
-import { isOvertaken } from '../compare-and-set.js';
+import { ZnodeCodec } from '../shared-value/codec.js';
+import { watchCache } from '../tree-cache/watch-cache.js';
 import { readLatest } from '../update-znode.js';
 import { type CommandOutcome, type CommandOutcomes, isSettled, readOutcome } from './outcome.js';
 import { type CommandHandler, serveCommands } from './serve-commands.js';

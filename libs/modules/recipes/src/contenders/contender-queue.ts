@@ -3,8 +3,7 @@ import { childPath, nodeName } from '@corral/model';
 import { HeldGrant } from '../grant/held-grant.js';
 import { SessionGuard } from '../grant/session-guard.js';
 import { firstHolds, foreignName, type HolderRule, inOrder } from './contender-order.js';
-import { type Contender, type ContenderPlace, enter, leave } from './contender.js';
-import { ForeignZnodeError } from './foreign-znode-error.js';
+import { type Contender, type ContenderPlace, enter, ForeignZnodeError, leave } from './contender.js';
 import { Wakeup } from './wakeup.js';
 
 /** The names of all contenders, and who of them holds. */

@@ -2,15 +2,19 @@ import {
   type Client,
   ClientClosedError,
   ConnectionLossError,
+  InvalidOptionError,
+  MultiError,
+  NoChildrenForEphemeralsError,
   NoNodeError,
   SessionExpiredError,
   TooManyRequestsError,
   type ZnodeData,
 } from '@corral/client';
-import { childPath } from '@corral/model';
+import type { OptionNames } from '@corral/client/internal';
+import { childPath, parentPath } from '@corral/model';
 import { onAbort } from '@corral/timing';
+import { hostname } from 'node:os';
 import { pauseWhileOpen } from '../pause.js';
-import { foreignAncestor } from './foreign-znode-error.js';
 
 /** An ephemeral, sequential znode with which a client asks for something that others want too. */
 export type Contender = Awaited<ReturnType<Client['createWithStat']>>;
@@ -76,3 +80,38 @@ export async function leave(client: Client, { path }: Pick<Contender, 'path'>): 
 
 const isGone = (error: unknown): boolean =>
   error instanceof NoNodeError || error instanceof SessionExpiredError || error instanceof ClientClosedError;
+
+/** How other processes see a contender. */
+export interface ContenderOptions {
+  /** What the znode of the contender holds; `<host name>:<process id>` by default. */
+  readonly id?: string;
+}
+
+/** For `checkOptionNames`. */
+export const CONTENDER_OPTIONS: OptionNames<ContenderOptions> = { id: true };
+
+/** The id that was chosen, or the default. @throws InvalidOptionError */
+export function contenderId({ id = `${hostname()}:${process.pid}` }: ContenderOptions): string {
+  if (typeof id === 'string') return id;
+  throw new InvalidOptionError('id', `must be a string, not ${typeof id}`);
+}
+
+/** A znode that this recipe has not created is in a place where the recipe keeps its own. Use another path, or delete that znode. */
+export class ForeignZnodeError extends Error {
+  override readonly name = 'ForeignZnodeError';
+
+  constructor(
+    readonly path: string,
+    expected: string,
+    options?: ErrorOptions,
+  ) {
+    super(`${path} is in the way: ${expected}`, options);
+  }
+}
+
+/** The error to report when a znode cannot be created: if an ancestor is ephemeral, another program has made that. */
+export function foreignAncestor(error: unknown): Error {
+  const cause = error instanceof MultiError ? error.cause : error;
+  if (!(cause instanceof NoChildrenForEphemeralsError) || cause.path === undefined) return error as Error;
+  return new ForeignZnodeError(parentPath(cause.path), 'it is ephemeral and cannot have children', { cause });
+}

@@ -1,8 +1,8 @@
-import { randomBytes } from 'node:crypto';
-import { type CallOptions, type Client, type Znode } from '@corral/client';
+import type { CallOptions, Client, Znode } from '@corral/client';
 import { checkOneOf, checkOptionNames, type OptionNames, withinTimeout } from '@corral/client/internal';
+import { randomBytes } from 'node:crypto';
 import { checkPlace } from '../check-path.js';
-import { ForeignZnodeError } from '../contenders/foreign-znode-error.js';
+import { ForeignZnodeError } from '../contenders/contender.js';
 import { type FindWrite, readLatest, updateZnode } from '../update-znode.js';
 
 const LONG_SIZE_BYTES = 8;

@@ -1,7 +1,7 @@
+import { InvalidOptionError } from '@corral/client';
 import { RecipeStage } from '@corral/client/testing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { InvalidOptionError } from '@corral/client';
-import { ForeignZnodeError } from '../contenders/foreign-znode-error.js';
+import { ForeignZnodeError } from '../contenders/contender.js';
 import { IdGenerator } from './id-generator.js';
 
 const PATH = '/ids/orders';

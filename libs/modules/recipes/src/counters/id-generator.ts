@@ -4,7 +4,7 @@ import { childPath } from '@corral/model';
 import { unlessAborted } from '@corral/timing';
 import { randomInt } from 'node:crypto';
 import { checkPlace } from '../check-path.js';
-import { foreignAncestor, ForeignZnodeError } from '../contenders/foreign-znode-error.js';
+import { foreignAncestor, ForeignZnodeError } from '../contenders/contender.js';
 import type { Grant } from '../grant/grant.js';
 import { Mutex } from '../locks/mutex.js';
 import { isSessionTrouble, untilAnswered } from '../session-trouble.js';

@@ -1,4 +1,4 @@
-import { type CallOptions, type Client } from '@corral/client';
+import { type CallOptions, type Client, FencedError } from '@corral/client';
 import {
   checkFunction,
   checkOneOf,
@@ -9,13 +9,13 @@ import {
 } from '@corral/client/internal';
 import { childPath } from '@corral/model';
 import { checkPlace } from '../check-path.js';
-import { CONTENDER_OPTIONS, type ContenderOptions, contenderId } from '../contenders/contender-id.js';
 import { inOrder } from '../contenders/contender-order.js';
 import { ContenderQueue } from '../contenders/contender-queue.js';
+import { CONTENDER_OPTIONS, contenderId, type ContenderOptions } from '../contenders/contender.js';
 import { contenderNames, type ContenderView, readContender, readContenders } from '../contenders/read-contenders.js';
+import { DerivedGrant, firstOf } from '../grant/derived-grant.js';
+import { type Grant, thenRelease } from '../grant/grant.js';
 import { untilAnswered } from '../session-trouble.js';
-import type { Grant } from '../grant/grant.js';
-import { leadEachTerm } from './lead-each-term.js';
 
 /** What the znodes of candidates are called by Curator's `LeaderLatch`, and by its `LeaderSelector`. */
 const PREFIXES = { 'leader-latch': 'latch-', 'leader-selector': 'lock-' } as const;
@@ -150,3 +150,40 @@ export class Election {
     return readContender(this.#client, childPath(this.path, name), call);
   }
 }
+
+/** Runs the action whenever `campaign` yields the leadership, and resolves with the first result that it returns while it still leads. */
+export async function leadEachTerm<T>(
+  campaign: () => Promise<Grant>,
+  action: (grant: Grant) => Promise<T> | T,
+  signal: AbortSignal | undefined,
+): Promise<T> {
+  for (;;) {
+    const grant = await campaign();
+    const term = await thenRelease(grant, () => lead(grant, action, signal));
+    if (term !== undefined) return term.result;
+  }
+}
+
+/** Runs the action once. It returns `undefined` if the leadership was lost. */
+async function lead<T>(
+  grant: Grant,
+  action: (grant: Grant) => Promise<T> | T,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly result: T } | undefined> {
+  try {
+    const result = await action(signal === undefined ? grant : stoppable(grant, signal));
+    signal?.throwIfAborted();
+    return grant.isHeld ? { result } : undefined;
+  } catch (error) {
+    signal?.throwIfAborted();
+    // An action also fails when its signal aborts, or when a server is the first to know that the leadership is lost. Neither is reported
+    // as an error.
+    const isFenced = error instanceof FencedError && error.fence.path === grant.fence.path;
+    if (grant.isHeld && !isFenced) throw error;
+    return undefined;
+  }
+}
+
+/** The same grant, whose signal also aborts when the candidacy ends. */
+const stoppable = (grant: Grant, signal: AbortSignal): Grant =>
+  new DerivedGrant(firstOf([grant.signal, signal]), grant.fence, () => grant.release());

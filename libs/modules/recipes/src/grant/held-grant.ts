@@ -10,7 +10,7 @@
  */
 
 import { type Client, type Fence, NoNodeError, type WatchEvent } from '@corral/client';
-import { clockedSignal } from './clocked-signal.js';
+import { clockedSignal } from './derived-grant.js';
 import { type Grant, type GrantEnd, GrantLostError } from './grant.js';
 import type { SessionGuard } from './session-guard.js';
 

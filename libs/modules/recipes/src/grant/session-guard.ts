@@ -1,7 +1,6 @@
 import type { Client, SessionLifetime } from '@corral/client';
 import { pauseWhileOpen } from '../pause.js';
 import type { GrantEnd } from './grant.js';
-import { LazyTimer } from './lazy-timer.js';
 
 /** Grants end earlier by this share of the session timeout, because clocks differ and a timer on a busy machine fires late. */
 const SAFETY_MARGIN = 0.05;
@@ -173,5 +172,35 @@ export class SessionGuard {
       // Either the session has ended, and the grants with it, or there were too many requests, and the next confirmation follows soon.
     }
     if (!this.#isIdle) this.#confirmLater();
+  }
+}
+
+/** A timer that is started far more often than it comes due, and never stopped for a while: it may call `run` without need. */
+class LazyTimer {
+  readonly #timers: Client['lifetime']['timers'];
+  readonly #run: () => void;
+  #timer: unknown;
+  #dueMs = Infinity;
+
+  constructor(timers: Client['lifetime']['timers'], run: () => void) {
+    this.#timers = timers;
+    this.#run = run;
+  }
+
+  /** Calls `run` at this time or before. Does nothing if that is so already. */
+  startBy(dueMs: number): void {
+    if (this.#dueMs <= dueMs) return;
+    this.stop();
+    this.#dueMs = dueMs;
+    const fire = (): void => {
+      this.#dueMs = Infinity;
+      this.#run();
+    };
+    this.#timer = this.#timers.setTimeout(fire, Math.ceil(dueMs - this.#timers.nowMs()));
+  }
+
+  stop(): void {
+    this.#timers.clearTimeout(this.#timer);
+    this.#dueMs = Infinity;
   }
 }

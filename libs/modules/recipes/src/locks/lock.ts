@@ -1,8 +1,7 @@
 import type { CallOptions, Client } from '@corral/client';
 import { CALL_OPTIONS, checkFunction, type OptionNames, withinTimeout } from '@corral/client/internal';
 import { checkPlace } from '../check-path.js';
-import type { Grant } from '../grant/grant.js';
-import { thenRelease } from '../grant/then-release.js';
+import { type Grant, thenRelease } from '../grant/grant.js';
 
 /** The base class of `Mutex`, `MultiLock`, `Semaphore` and both sides of a `ReadWriteLock`. */
 export abstract class Lock<Held extends Grant = Grant, Options extends CallOptions = CallOptions> {

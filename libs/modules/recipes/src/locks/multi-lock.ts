@@ -1,6 +1,5 @@
 import { type CallOptions, type Client, type Fence, InvalidOptionError } from '@corral/client';
-import { firstOf } from '../grant/clocked-signal.js';
-import { DerivedGrant } from '../grant/derived-grant.js';
+import { DerivedGrant, firstOf } from '../grant/derived-grant.js';
 import type { Grant } from '../grant/grant.js';
 import { Lock } from './lock.js';
 import { Mutex } from './mutex.js';

@@ -1,8 +1,8 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CallTimeoutError, type Client, InvalidPathError } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
 import { OpCode, Perms } from '@corral/model';
-import { ForeignZnodeError } from '../contenders/foreign-znode-error.js';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { ForeignZnodeError } from '../contenders/contender.js';
 import { type Grant, GrantLostError } from '../grant/grant.js';
 import { Mutex } from './mutex.js';
 

@@ -1,7 +1,7 @@
 import type { Client } from '@corral/client';
 import { checkOptionNames } from '@corral/client/internal';
-import { CONTENDER_OPTIONS, type ContenderOptions, contenderId } from '../contenders/contender-id.js';
 import { ContenderQueue } from '../contenders/contender-queue.js';
+import { CONTENDER_OPTIONS, contenderId, type ContenderOptions } from '../contenders/contender.js';
 import type { Grant } from '../grant/grant.js';
 import { OwnedLock, type OwnerOptions } from './owned-lock.js';
 

@@ -1,10 +1,9 @@
 import { type Client, InvalidOptionError } from '@corral/client';
 import { checkOptionNames } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
-import { CONTENDER_OPTIONS, type ContenderOptions, contenderId } from '../contenders/contender-id.js';
 import type { HolderRule } from '../contenders/contender-order.js';
 import { ContenderQueue } from '../contenders/contender-queue.js';
-import type { ContenderPlace } from '../contenders/contender.js';
+import { CONTENDER_OPTIONS, contenderId, type ContenderOptions, type ContenderPlace } from '../contenders/contender.js';
 import type { Grant } from '../grant/grant.js';
 import { OwnedLock, type OwnerOptions } from './owned-lock.js';
 

@@ -1,9 +1,9 @@
 import { type CallOptions, type Client, NoNodeError } from '@corral/client';
 import { checkOptionNames, checkWhole, type OptionNames } from '@corral/client/internal';
 import { childPath } from '@corral/model';
-import { CONTENDER_OPTIONS, type ContenderOptions, contenderId } from '../contenders/contender-id.js';
 import { firstHolds, type HolderRule } from '../contenders/contender-order.js';
 import { ContenderQueue } from '../contenders/contender-queue.js';
+import { CONTENDER_OPTIONS, contenderId, type ContenderOptions } from '../contenders/contender.js';
 import type { Wakeup } from '../contenders/wakeup.js';
 import type { Grant } from '../grant/grant.js';
 import { Lock } from './lock.js';

@@ -2,7 +2,7 @@ import type { CallOptions, Client, Znode, ZnodeData } from '@corral/client';
 import { noneIfMissing, withinTimeout } from '@corral/client/internal';
 import { childPath, nodeName } from '@corral/model';
 import { checkPlace, pathOfId } from '../check-path.js';
-import { ForeignZnodeError } from '../contenders/foreign-znode-error.js';
+import { ForeignZnodeError } from '../contenders/contender.js';
 import { untilAnswered } from '../session-trouble.js';
 import { watchCache } from '../tree-cache/watch-cache.js';
 import { PersistentNode } from './persistent-node.js';

@@ -1,9 +1,9 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CallTimeoutError, ClientClosedError, InvalidPathError } from '@corral/client';
 import { RecipeStage, TestEnsemble } from '@corral/client/testing';
 import { OpCode } from '@corral/model';
 import type { ServerId } from '@corral/primitives';
-import { ForeignZnodeError } from '../contenders/foreign-znode-error.js';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { ForeignZnodeError } from '../contenders/contender.js';
 import { Group, type GroupMembers } from './group.js';
 import { PersistentNode } from './persistent-node.js';
 

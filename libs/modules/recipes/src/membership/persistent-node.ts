@@ -13,8 +13,7 @@ import { withinTimeout } from '@corral/client/internal';
 import { ownershipOf } from '@corral/model';
 import { unlessAborted } from '@corral/timing';
 import { checkPlace } from '../check-path.js';
-import { leave } from '../contenders/contender.js';
-import { foreignAncestor, ForeignZnodeError } from '../contenders/foreign-znode-error.js';
+import { foreignAncestor, ForeignZnodeError, leave } from '../contenders/contender.js';
 import { Wakeup } from '../contenders/wakeup.js';
 import { isSessionTrouble } from '../session-trouble.js';
 

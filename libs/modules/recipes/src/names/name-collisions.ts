@@ -1,7 +1,14 @@
 import type { Client } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
-import { type Collision, collisionOf, decodeUser, NAME_KINDS, type NameUser, type UsedName } from './name-users.js';
-import { NAME_USERS_PATH } from './use-name.js';
+import {
+  type Collision,
+  collisionOf,
+  decodeUser,
+  NAME_KINDS,
+  NAME_USERS_PATH,
+  type NameUser,
+  type UsedName,
+} from './name-users.js';
 
 /** So many names are read at once, which keeps a large fleet below the client's limit of outstanding requests. */
 const BATCH_SIZE = 100;

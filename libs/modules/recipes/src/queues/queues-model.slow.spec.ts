@@ -1,7 +1,7 @@
 import { type Outcome, RecipeStage } from '@corral/client/testing';
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import type { Message } from './message.js';
+import type { Message } from './message-queue.js';
 import { Queue } from './queues.js';
 
 /*

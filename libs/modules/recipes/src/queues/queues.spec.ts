@@ -1,11 +1,10 @@
-import { type Outcome, RecipeStage } from '@corral/client/testing';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CallTimeoutError, InvalidOptionError } from '@corral/client';
+import { type Outcome, RecipeStage } from '@corral/client/testing';
 import { OpCode } from '@corral/model';
-import { ForeignZnodeError } from '../contenders/foreign-znode-error.js';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { ForeignZnodeError } from '../contenders/contender.js';
 import { GrantLostError } from '../grant/grant.js';
-import { QueueFullError } from './message-queue.js';
-import type { Message } from './message.js';
+import { type Message, QueueFullError } from './message-queue.js';
 import { DelayQueue, PriorityQueue, Queue } from './queues.js';
 
 const PATH = '/queues/mails';

@@ -1,8 +1,8 @@
-import { RecipeStage } from '@corral/client/testing';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { FencedError, InvalidOptionError, InvalidPathError } from '@corral/client';
+import { RecipeStage } from '@corral/client/testing';
 import { OpCode } from '@corral/model';
-import { ForeignZnodeError } from '../contenders/foreign-znode-error.js';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { ForeignZnodeError } from '../contenders/contender.js';
 import { Mutex } from '../locks/mutex.js';
 import { InvalidEventError, StateMachine, type StateMachineOptions } from './state-machine.js';
 

@@ -1,7 +1,7 @@
-import { describe, expect, it, jest } from '@jest/globals';
 import { ops } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
-import { READS_MAX } from './read-budget.js';
+import { describe, expect, it, jest } from '@jest/globals';
+import { READS_MAX } from './read-queue.js';
 import { TreeCache } from './tree-cache.js';
 
 describe('the caches of one client', () => {

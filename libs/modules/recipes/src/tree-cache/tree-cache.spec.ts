@@ -1,9 +1,8 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type Client, ClientClosedError } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { TreeChange } from './cached-tree.js';
-import { TreeCache } from './tree-cache.js';
-import type { TreeCacheOptions } from './tree-cache-options.js';
+import { TreeCache, type TreeCacheOptions } from './tree-cache.js';
 
 let ensemble: TestEnsemble;
 let client: Client;

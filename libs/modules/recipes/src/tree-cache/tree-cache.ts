@@ -13,15 +13,30 @@ import {
 } from '@corral/client';
 import { checkClient, checkOptionNames, readChildrenStats, withinTimeout } from '@corral/client/internal';
 import { childPath, isSameOrBelow, type Stat } from '@corral/model';
-import { Listeners, type Logger, type Zxid, ZXID_ZERO } from '@corral/primitives';
+import { Listeners, type Logger, type OptionNames, type Zxid, ZXID_ZERO } from '@corral/primitives';
 import { AccessChecks } from './access-checks.js';
 import { BatchedReads } from './batched-reads.js';
 import { CachedTree, depthBelow, type TreeChange } from './cached-tree.js';
-import { ReadBudget } from './read-budget.js';
-import { ReadQueue } from './read-queue.js';
+import { ReadBudget, ReadQueue } from './read-queue.js';
 import { StaleCaches } from './stale-caches.js';
-import { TREE_CACHE_OPTIONS, type TreeCacheOptions } from './tree-cache-options.js';
 import { whenCaughtUp, whenReady } from './when-ready.js';
+
+export interface TreeCacheOptions {
+  /**
+   * How many levels below the root are cached. 0 caches only the root, and 1 also its children. By default, the whole subtree is cached.
+   */
+  readonly maxDepth?: number;
+  /**
+   * Whether the data of znodes is kept; `true` by default. With `false` a listener finds the data in `node` when a znode is added or updated.
+   * The data of `previous`, and of what `get` returns, is then empty.
+   */
+  readonly keepsData?: boolean;
+  /** Logs failures of single znodes and of listeners. Default: no logging. */
+  readonly logger?: Logger;
+}
+
+/** For `checkOptionNames`. */
+const TREE_CACHE_OPTIONS: OptionNames<TreeCacheOptions> = { maxDepth: true, keepsData: true, logger: true };
 
 /**
  * A cache is `filling` during the initial load, `current` when all reads are done, and `stale` while it may be out of date. See also

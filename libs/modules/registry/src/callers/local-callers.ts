@@ -1,11 +1,11 @@
 import type { Client } from '@corral/client';
+import { answerSurveys } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
 import type { Layout } from '../layout.js';
 import type { ServiceCache } from '../watch/service-cache.js';
-import { type CallerAnswer, type CallerRow, NO_ANSWER } from './answers.js';
-import type { CallEdge, CallerIdentity, CallerKind } from './caller.js';
 import { announce, type PresentCaller } from './announcements.js';
-import { type Answerer, respond } from './responder.js';
+import { type CallerAnswer, type CallerRow, encodeAnswer, isAwaited, joinAnswers, NO_ANSWER } from './answers.js';
+import type { CallEdge, CallerIdentity, CallerKind } from './caller.js';
 import { type InstanceSelector, usageOf } from './usage.js';
 
 /** A caller announces itself only after this time, so that a pool that is opened for one request writes nothing. */
@@ -131,4 +131,40 @@ export class LocalCallers {
       withdraw();
     };
   }
+}
+
+type Answerer = (subject: string, ids: readonly string[]) => Promise<CallerAnswer>;
+
+interface Responder {
+  readonly answerers: Set<Answerer>;
+  readonly end: AbortController;
+}
+
+/** A session has one answer, so the registries of a client answer together. */
+const responders = new WeakMap<Client, Map<string, Responder>>();
+
+/** Answers surveys until the returned function is called. */
+function respond(client: Client, root: string, channel: 'relays' | 'watchers', answerer: Answerer): () => void {
+  const ofClient = responders.get(client) ?? new Map<string, Responder>();
+  const key = channel + root;
+  const responder = ofClient.get(key) ?? { answerers: new Set<Answerer>(), end: new AbortController() };
+  const { answerers, end } = responder;
+  responders.set(client, ofClient.set(key, responder));
+  if (answerers.add(answerer).size === 1) {
+    const answer = async (subject: string, question: string): Promise<{ text: string; isFinal: boolean }> => {
+      // An id has no slash.
+      const ids = question === '' ? [] : question.split('/');
+      const all = joinAnswers(await Promise.all([...answerers].map((each) => each(subject, ids))));
+      // A platform may yet get evidence about the caller of another one.
+      const isFinal = ids.length === 0 || (channel === 'watchers' && !all.rows.some(isAwaited));
+      return { text: encodeAnswer(all), isFinal };
+    };
+    // Without the watch, this process counts as a caller that cannot confirm.
+    answerSurveys(client, { root, channel, answer, signal: end.signal }).catch(() => undefined);
+  }
+  return () => {
+    if (!answerers.delete(answerer) || answerers.size > 0) return;
+    ofClient.delete(key);
+    end.abort('no registry is left');
+  };
 }

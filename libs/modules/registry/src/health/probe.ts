@@ -1,3 +1,4 @@
+import * as probes from '@corral/probes';
 import { withDeadline } from '@corral/timing';
 import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -81,3 +82,48 @@ export function portOf({ instance, check }: Pick<ProbeTarget, 'instance' | 'chec
   if (port === undefined) throw new Error('the instance has no port');
   return port;
 }
+
+// The probes of `@corral/probes`, aimed at an instance. Their messages are stored beside the instance's health.
+
+function placeOf(target: ProbeTarget): probes.TcpTarget {
+  return { host: target.instance.address, port: portOf(target), lookup: target.lookup, onConnect: target.onConnect };
+}
+
+async function run(probe: probes.Probe, signal: AbortSignal, statusPrefix: string): Promise<void> {
+  try {
+    await probe(signal);
+  } catch (error) {
+    throw error instanceof probes.UnhealthyStatusError ? new Error(`${statusPrefix} ${error.status}`) : error;
+  }
+}
+
+/** Passes when the instance accepts a connection. */
+const tcpProbe: Probe = async (target) => void (await probes.tcpProbe(placeOf(target))(target.signal));
+
+/**
+ * Passes when the instance answers with an expected status. The certificate is not verified, because the check is only about availability.
+ */
+const httpProbe: Probe = async (target) => {
+  const { check, connect, lookupFor, signal } = target;
+  if (check.kind !== 'http') throw new TypeError(`a check of kind ${check.kind} does not use HTTP`);
+  const { followsRedirects, headers, method, path = '/health', statuses, tls, tlsServerName, warningStatuses } = check;
+  const request = { followsRedirects, headers, method, path, statuses, tls, tlsServerName };
+  try {
+    await probes.httpProbe({ ...placeOf(target), ...request, connect, lookupFor })(signal);
+  } catch (error) {
+    if (!(error instanceof probes.UnhealthyStatusError)) throw error;
+    const reason = `the status is ${error.status}`;
+    if (warningStatuses?.includes(Number(error.status)) !== true) throw new Error(reason, { cause: error });
+    target.onWarning?.(reason);
+  }
+};
+
+/** Passes when the instance answers SERVING. */
+const grpcProbe: Probe = async (target) => {
+  const { check, signal } = target;
+  if (check.kind !== 'grpc') throw new TypeError(`a check of kind ${check.kind} is not for gRPC`);
+  const { serviceName: service = '', tls, tlsServerName } = check;
+  await run(probes.grpcProbe({ ...placeOf(target), service, tls, tlsServerName }), signal, 'the instance says');
+};
+
+export const networkProbes: Probes = { http: httpProbe, tcp: tcpProbe, grpc: grpcProbe };

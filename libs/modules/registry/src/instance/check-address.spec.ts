@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { checkAddress } from './check-address.js';
+import { checkAddress } from './check-instance.js';
 
 describe('the address of an instance', () => {
   it.each([

@@ -1,13 +1,10 @@
 import { pathFault } from '@corral/model';
 import { kindOf, shownValue } from '@corral/primitives';
 import { INCARNATION_RULE, isIncarnation } from '@corral/recipes/internal';
+import { isIP } from 'node:net';
 import { flag, given, number, oneOf, optional, record, text, whole } from '../check-value.js';
 import { DEFAULT_CHECK } from '../checks/check-results.js';
 import { InvalidInstanceError } from '../errors.js';
-import { checkAddress } from './check-address.js';
-import { CHECK_METHODS, checkHeaders } from './check-request.js';
-import { limits } from './limits.js';
-import { checkPortName, checkPorts } from './named-ports.js';
 import type {
   HealthCheckSpec,
   InstanceDrain,
@@ -16,6 +13,8 @@ import type {
   NamedCheckSpec,
   UriSpec,
 } from './instance.js';
+import { limits } from './limits.js';
+import { checkPortName, checkPorts } from './named-ports.js';
 
 /*
  * What comes from outside is checked once, here, and what does not belong to it is dropped. Names and ids become parts of znode paths:
@@ -279,4 +278,75 @@ function uriSpec(value: unknown): UriSpec {
       };
     }),
   };
+}
+
+/** What an address must be, as errors say it. */
+export const ADDRESS_RULE = 'must be a host name or an IP address, without scheme, port or path';
+
+/** Letters of any script, because resolvers translate them; underscores, because Docker Compose names hosts so. */
+const LABEL = /^[\p{L}\p{M}\p{N}_](?:[\p{L}\p{M}\p{N}_-]{0,61}[\p{L}\p{M}\p{N}_])?$/u;
+
+/** A name that ends in a number is read as an IPv4 address: 127.0.0.256 is neither. */
+const NUMBER = /^(?:\d+|0x[\da-f]*)$/iu;
+
+/** 0.0.0.0 and ::, however they are written. */
+const WILDCARD = /^(?:::ffff:)?[0:.]+$/iu;
+
+/** Whether consumers can connect to the text: an IPv4 or IPv6 address, or a host name. */
+export function isAddress(value: string): boolean {
+  if (isIP(value) !== 0) return true;
+  const labels = value.replace(/\.$/u, '').split('.');
+  return labels.every((label) => LABEL.test(label)) && !NUMBER.test(labels.at(-1) ?? '');
+}
+
+/** Checks the address of an instance. @throws InvalidInstanceError */
+export function checkAddress(value: unknown): string {
+  if (value === undefined) throw new InvalidInstanceError('address', `is missing; it ${ADDRESS_RULE}`);
+  const address = text('address', value);
+  if (isIP(address) !== 0 && WILDCARD.test(address)) {
+    const reason = 'where a server listens on all interfaces; give what clients connect to, such as a host name';
+    throw new InvalidInstanceError('address', `${address} is not the address of a host, but ${reason}`);
+  }
+  if (isAddress(address)) return address;
+  throw new InvalidInstanceError('address', `${ADDRESS_RULE}, not ${JSON.stringify(address)}`);
+}
+
+// These rules say what an HTTP check may send.
+
+/** A service's writer chooses where platforms send checks, so the methods whose purpose is to change something are not offered. */
+export const CHECK_METHODS = ['GET', 'HEAD', 'OPTIONS', 'POST'] as const;
+
+/** A platform shows this text in place of each header's value, which may be a secret. */
+export const HIDDEN_HEADER = '{hidden}';
+
+const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]{1,128}$/;
+const HEADER_VALUE = /^[\t\x20-\x7e]*$/;
+/** With one of these headers, a server could read the request as more than a single one without a body. */
+const FRAMING_HEADER = /^(?:content-length|expect|trailer|transfer-encoding|upgrade)$/i;
+
+/** @throws InvalidInstanceError */
+export function checkHeaders(field: string, value: unknown): Record<string, string> {
+  const { checkHeaderLengthMax, checkHeadersMax } = limits;
+  const entries = Object.entries(record(field, value));
+  if (entries.length > checkHeadersMax)
+    throw new InvalidInstanceError(field, `has ${entries.length} entries; at most ${checkHeadersMax} are allowed`);
+  for (const [name, text] of entries) {
+    if (!HEADER_NAME.test(name))
+      throw new InvalidInstanceError(field, `has ${JSON.stringify(name.slice(0, 64))}, which is no name of a header`);
+    if (FRAMING_HEADER.test(name))
+      throw new InvalidInstanceError(
+        `${field}.${name}`,
+        'cannot be set, because a check is one request without a body',
+      );
+    if (text === HIDDEN_HEADER)
+      throw new InvalidInstanceError(
+        `${field}.${name}`,
+        `is ${HIDDEN_HEADER}, which reads show in place of a value; send the real value`,
+      );
+    if (typeof text !== 'string' || text.length > checkHeaderLengthMax || !HEADER_VALUE.test(text)) {
+      const rule = `must be a string of at most ${checkHeaderLengthMax} printable ASCII characters`;
+      throw new InvalidInstanceError(`${field}.${name}`, rule);
+    }
+  }
+  return Object.fromEntries(entries) as Record<string, string>;
 }

@@ -1,7 +1,6 @@
 import { InstanceFormatError } from '../errors.js';
-import { decodeInstance, objectIn } from './curator-json.js';
+import { decodeInstance, objectIn, withSpringStatus } from './curator-json.js';
 import type { InstanceStatus } from './instance.js';
-import { withSpringStatus } from './spring-payload.js';
 
 /** What an operator can change of an instance that another process has registered. */
 export interface OperatorChange {

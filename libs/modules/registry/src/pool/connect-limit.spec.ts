@@ -1,7 +1,7 @@
 import { afterEach, expect, it, jest } from '@jest/globals';
 import { channel } from 'node:diagnostics_channel';
 import { EventEmitter } from 'node:events';
-import { limitConnecting } from './connect-limit.js';
+import { limitConnecting } from './attempt-http.js';
 import { wasNotSent } from './http.js';
 
 afterEach(() => void jest.useRealTimers());

@@ -1,23 +1,25 @@
 import type { CallOptions, Timers } from '@corral/client';
-import { keyText } from '@corral/primitives';
+import { checkPositive, withinTimeout } from '@corral/client/internal';
+import { keyText, kindOf } from '@corral/primitives';
 import { isServing } from '@corral/probes';
 import type { Reach } from '@corral/recipes/internal';
 import type { Balancer, PoolEntry } from '../balancing/balancer.js';
-import { AnswerStreaks } from '../balancing/answer-streaks.js';
-import { Ejector } from '../balancing/ejection.js';
-import { makeBalancer } from '../balancing/make-balancer.js';
-import { RegionFirst } from '../balancing/region-first.js';
+import { AnswerStreaks, Ejector } from '../balancing/ejection.js';
+import { makeBalancer, RegionFirst } from '../balancing/make-balancer.js';
+import type { PoolCaller } from '../callers/pool-caller.js';
 import type { checkPoolOptions } from '../check-options.js';
-import { NoInstanceError, RegistryClosedError } from '../errors.js';
-import type { ServiceInstance } from '../instance/instance.js';
+import { whole } from '../check-value.js';
+import { InvalidInstanceError, NoInstanceError, RegistryClosedError } from '../errors.js';
 import { type InstanceFilter, matchesFilter } from '../instance/instance-filter.js';
+import type { ServiceInstance } from '../instance/instance.js';
+import { limits } from '../instance/limits.js';
 import { namedPort, portFor } from '../instance/named-ports.js';
+import { checkOptionNames, POOL_CALL_OPTIONS } from '../option-names.js';
 import type { CallOutcome, CallTarget, InstancePool, PickedInstance, PickOptions, PoolCallOptions } from '../types.js';
 import type { ServiceView } from '../watch/service-view.js';
-import { callInstance } from './call-instance.js';
-import { RetryBudget } from './retry-budget.js';
-import { whyNoWork } from './why-no-work.js';
-import type { PoolCaller } from '../callers/pool-caller.js';
+import { attemptHttp } from './attempt-http.js';
+import { urlOf } from './http.js';
+import { CALL_TIMEOUT_MS_DEFAULT, type MakeAttempt, RetryBudget, tryInstances } from './try-instances.js';
 
 /** What all pools of a registry share. */
 export interface PoolParts {
@@ -242,4 +244,75 @@ export class ViewPool implements InstancePool {
     this.#byId.set(instance.id, candidate);
     return candidate;
   }
+}
+
+/** What the calls of one pool share. */
+interface CallParts {
+  /** Whether the instances are known, so that the call need not set up a wait. */
+  readonly isReady: boolean;
+  readonly retries: RetryBudget;
+  readonly timers: Timers;
+  /** The ids of the instances that do not serve HTTP, although others do. */
+  readonly withoutHttp: () => readonly string[];
+  readonly portName?: string | undefined;
+}
+
+/** See `InstancePool.call`. */
+async function callInstance<T>(
+  pool: InstancePool,
+  send: (target: CallTarget) => T | Promise<T>,
+  options: PoolCallOptions,
+  { isReady, portName, retries, timers, withoutHttp }: CallParts,
+): Promise<T> {
+  if (typeof send !== 'function') {
+    throw new InvalidInstanceError('send', `must be a function such as ({ url }) => fetch(url), not ${kindOf(send)}`);
+  }
+  checkOptionNames(options, POOL_CALL_OPTIONS);
+  const { attemptsMax, exclude, idempotent, key, signal, timeoutMs = CALL_TIMEOUT_MS_DEFAULT } = options;
+  if (attemptsMax !== undefined) whole('attemptsMax', attemptsMax, 1, limits.checksInARowMax);
+  const endsAtMs = timers.nowMs() + timeoutMs;
+  if (timeoutMs !== Infinity) checkPositive('timeoutMs', timeoutMs);
+  if (!isReady) {
+    const wait = { signal, timeoutMs: timeoutMs === Infinity ? CALL_TIMEOUT_MS_DEFAULT : timeoutMs };
+    await withinTimeout({ timers }, `instances of ${pool.service}`, wait, (call) => pool.ready(call));
+  }
+  const unfit = withoutHttp();
+  const attempt: MakeAttempt<T> = (instance, limit) => {
+    const url = urlOf(instance, portName);
+    return attemptHttp(url, () => send({ instance, url, signal: limit.signal }), limit);
+  };
+  const areExcludedDown = unfit.length > 0;
+  return tryInstances(pool.service, pool, attempt, {
+    attemptsMax,
+    areExcludedDown,
+    exclude: areExcludedDown ? new Set([...(exclude ?? []), ...unfit]) : exclude,
+    idempotent,
+    key,
+    signal,
+    endsAtMs,
+    retries,
+    timers,
+  });
+}
+
+/** A large service can have as many reasons as instances. */
+const REASONS_MAX = 3;
+
+/** Why these instances get no call, the most frequent reasons first. `otherwise` applies to those that could take one. */
+function whyNoWork(instances: readonly ServiceInstance[], otherwise: string): string {
+  const counts = new Map<string, number>();
+  for (const instance of instances) {
+    const reason = reasonOf(instance) ?? otherwise;
+    counts.set(reason, (counts.get(reason) ?? 0) + 1);
+  }
+  const reasons = [...counts].sort(([, a], [, b]) => b - a).map(([reason, count]) => `${count} ${reason}`);
+  return [...reasons.slice(0, REASONS_MAX), ...(reasons.length > REASONS_MAX ? ['others for other reasons'] : [])].join(
+    ', ',
+  );
+}
+
+function reasonOf({ health, healthReason, status, weight }: ServiceInstance): string | undefined {
+  if (status !== 'UP') return status;
+  if (health === 'failing') return healthReason === undefined ? 'failing a check' : `failing a check (${healthReason})`;
+  return weight === 0 ? 'with weight 0' : undefined;
 }

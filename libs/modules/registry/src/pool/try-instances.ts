@@ -8,7 +8,6 @@ import { timedSignal } from '@corral/timing';
 import { CallFailedError, type FailedAttempt, NoInstanceError } from '../errors.js';
 import type { ServiceInstance } from '../instance/instance.js';
 import type { CallOutcome, InstancePool, PickedInstance, PickOptions, PoolCallOptions } from '../types.js';
-import type { RetryBudget } from './retry-budget.js';
 
 export const CALL_TIMEOUT_MS_DEFAULT = 30_000;
 
@@ -114,5 +113,29 @@ function pickAnother(pool: Pick<InstancePool, 'pick'>, options: PickOptions): Pi
   } catch (error) {
     if (error instanceof NoInstanceError) return undefined;
     throw error;
+  }
+}
+
+/** Retries that a pool may make at once before calls have earned new ones. */
+const SAVED_MAX = 10;
+const EARNED_PER_CALL = 0.2;
+
+/** Bounds the retries of a pool to a fifth of its calls, so that retries do not multiply the load of a service that is failing. */
+export class RetryBudget {
+  #saved = SAVED_MAX;
+
+  /** A new call earns a part of a retry. */
+  earn(): void {
+    this.#saved = Math.min(SAVED_MAX, this.#saved + EARNED_PER_CALL);
+  }
+
+  /** Whether a retry may be made. */
+  get isOpen(): boolean {
+    return this.#saved >= 1;
+  }
+
+  /** A retry is made. */
+  spend(): void {
+    this.#saved -= 1;
   }
 }

@@ -4,6 +4,7 @@ import { linkSignals, pause } from '@corral/timing';
 import { awaitDrain, type DrainWait } from '../callers/await-drain.js';
 import { whole } from '../check-value.js';
 import { checkGrace } from '../instance/check-instance.js';
+import type { InstancePatch, InstanceStatus, ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import type { DrainOptions, Registration } from '../types.js';
 
@@ -47,4 +48,14 @@ export async function drainRegistration(
   }
   cut.release();
   await registration.leave();
+}
+
+/**
+ * Returns the patch with the status that the process itself means. A patch may be a copy of the registered instance, and the status in that
+ * copy is an override unless the program has changed it.
+ */
+export function withOwnStatus(patch: InstancePatch, shown: InstanceStatus): InstancePatch {
+  const { ownStatus, status } = patch as Partial<ServiceInstance>;
+  const isCopied = ownStatus !== undefined && status !== 'UP' && [status, 'UP'].includes(shown);
+  return isCopied ? { ...patch, status: ownStatus } : patch;
 }

@@ -1,12 +1,12 @@
-import { RejoinGrace } from '../self-preservation/rejoin-grace.js';
-import { SelfPreservation, type SelfPreservationOptions } from '../self-preservation/self-preservation.js';
-import type { VanishedRecord } from '../self-preservation/vanished-record.js';
+import { hash64 } from '@corral/recipes/internal';
 import { type HealthRecord, withRecord } from '../health/health-record.js';
 import { type RegisteredInstance, withHealth } from '../instance/curator-json.js';
 import { type ServiceInstance, takesWork } from '../instance/instance.js';
 import { regionOf } from '../instance/region.js';
-import { Digest } from './digest.js';
-import { type ServiceChange, History } from './history.js';
+import { RejoinGrace } from '../self-preservation/rejoin-grace.js';
+import { SelfPreservation, type SelfPreservationOptions } from '../self-preservation/self-preservation.js';
+import type { VanishedRecord } from '../self-preservation/vanished-record.js';
+import { History, type ServiceChange } from './history.js';
 
 /**
  * Computes what consumers see of one service from its registrations, the records of platforms, and what self-preservation keeps. The class
@@ -247,4 +247,38 @@ export class ServiceState {
     if (digest === this.digest) return { added: [], updated: [], removed: [] };
     return this.#history.since(digest, this.#visible);
   }
+}
+
+/**
+ * A 64-bit digest of a set of instances, kept as two halves. It is the sum of the hashes of the members, so it can be updated by adding and
+ * subtracting, and does not depend on their order.
+ */
+class Digest {
+  #low = 0;
+  #high = 0;
+
+  /**
+   * Updates the digest for a changed instance. `undefined` stands for an instance that is new or gone. Hashing the previous JSON again
+   * costs less than keeping its hash.
+   */
+  replace(previousJson: string | undefined, json: string | undefined): void {
+    if (previousJson !== undefined) {
+      const [low, high] = hash64(previousJson);
+      this.#add(-low, -high);
+    }
+    if (json !== undefined) this.#add(...hash64(json));
+  }
+
+  #add(low: number, high: number): void {
+    this.#low = (this.#low + low) >>> 0;
+    this.#high = (this.#high + high) >>> 0;
+  }
+
+  toString(): string {
+    return hex(this.#high) + hex(this.#low);
+  }
+}
+
+function hex(half: number): string {
+  return half.toString(16).padStart(8, '0');
 }

@@ -9,7 +9,6 @@ import type { ShardSpace } from '../model/shard-space.js';
 import { stateModelOf } from '../plan/claims.js';
 import type { GroupState, OperatorSettings } from '../protocol/group-state.js';
 import { stuckHoldingsIn } from '../protocol/ownerships.js';
-import { excludes, inheritedPins } from './inherited-pins.js';
 import { type Merge, mergeRanges, type Split, splitRange } from './key-ranges.js';
 
 /** Changes to a group. Omitted fields stay unchanged. */
@@ -152,3 +151,22 @@ function listed(option: string, ids: string | readonly string[] = []): readonly 
   checkTexts(option, list);
   return list;
 }
+
+/** The pins after another division into shards. Ranges have those of the ranges that they came from; the pins of other shards end with them. */
+function inheritedPins(pins: readonly Pin[], space: ShardSpace): readonly Pin[] {
+  const shards = new Set(shardsOf(space));
+  const ranges = space.kind === 'ranges' ? space.ranges : [];
+  const inherited: Pin[] = [];
+  for (const pin of pins) {
+    const heirs = shards.has(pin.shard)
+      ? [pin]
+      : ranges.flatMap(({ parents, shard }) => (parents?.includes(pin.shard) === true ? [{ ...pin, shard }] : []));
+    // Two ranges that are joined may have pins that contradict each other.
+    inherited.push(...heirs.filter((heir) => !inherited.some((other) => excludes(other, heir))));
+  }
+  return inherited;
+}
+
+/** A worker has one role for a shard, and a pinned role goes to one worker. */
+const excludes = (pin: Pin, other: Pin): boolean =>
+  pin.shard === other.shard && (pin.worker === other.worker || pin.role === other.role);

@@ -1,10 +1,9 @@
 import { mixBits, murmur3 } from '../keys/murmur3.js';
 import { type Board, NONE } from './board.js';
 import type { Claim } from './claims.js';
+import { AVERAGE_LOAD } from './demand.js';
 import { fillMissing } from './fill.js';
 import { keepUntilTheEnd, putPinned } from './keep.js';
-import { type LoadBounds, loadBounds } from './load-bounds.js';
-import { naturalLog } from './natural-log.js';
 import { spreadOverZones } from './spread.js';
 
 /** The workers of a shard in the order in which its hash prefers them. */
@@ -103,4 +102,33 @@ function raiseLowest(board: Board, { min }: LoadBounds, preference: Preference):
       }
     }
   }
+}
+
+/** The loads between which a worker is to be: its share and the tolerance, in whole shards. */
+interface LoadBounds {
+  readonly min: Float64Array;
+  readonly max: Float64Array;
+}
+
+/** All workers at their highest load can have all shards, and at their lowest one they leave some. */
+function loadBounds({ shares }: Board, tolerance: number): LoadBounds {
+  const shards = (load: number, round: (value: number) => number): number => round(load / AVERAGE_LOAD) * AVERAGE_LOAD;
+  return {
+    min: shares.map((share) => Math.min(shards(share, Math.floor), shards((1 - tolerance) * share, Math.ceil))),
+    max: shares.map((share) => Math.max(shards(share, Math.ceil), shards((1 + tolerance) * share, Math.floor))),
+  };
+}
+
+/**
+ * The natural logarithm of a number from 1 to 2^32, to nine digits. `Math.log` may differ in the last digit between engines, and then two controllers
+ * would have different plans. Sums and products are the same everywhere.
+ */
+function naturalLog(value: number): number {
+  const exponent = 31 - Math.clz32(value);
+  const mantissa = value / ((1 << exponent) >>> 0);
+  const s = (mantissa - 1) / (mantissa + 1);
+  const square = s * s;
+  let sum = 0;
+  for (let power = 17; power > 0; power -= 2) sum = sum * square + 1 / power;
+  return exponent * Math.LN2 + 2 * s * sum;
 }

@@ -2,6 +2,7 @@ import { hasKey } from '../keys/shard-keys.js';
 import type { GroupDefinition } from '../model/group.js';
 import type { ShardSpace } from '../model/shard-space.js';
 import { stateModelOf } from '../plan/claims.js';
+import { workerStep } from '../worker/shard-runs.js';
 import { controllerStep, type LastPlan } from './controller-step.js';
 import {
   type ControllerRecord,
@@ -13,7 +14,6 @@ import {
   type Order,
 } from './group-state.js';
 import { type RecordChange, recordChanges } from './record-changes.js';
-import { workerStep } from './worker-step.js';
 
 /** The model runs enough rounds that the last one changes nothing. */
 const ROUNDS = 20;

@@ -7,7 +7,7 @@ import type { ShardKeys } from '../model/shard-keys.js';
 import type { StateModelName } from '../model/state-model.js';
 import type { Worker } from '../model/worker.js';
 import { groupOf, workersOf } from '../plan/clusters.fake.js';
-import { rolesOf } from '../plan/replicas.js';
+import { rolesOf } from '../plan/plan-assignment.js';
 import { nextTransitions } from './next-transitions.js';
 
 /** Workers that obey their orders, one after the other. */

@@ -1,6 +1,5 @@
 import type { GrantEnd } from '@corral/recipes';
-import type { Holdings } from '../protocol/group-state.js';
-import { workerStep } from '../protocol/worker-step.js';
+import type { Holding, Holdings } from '../protocol/group-state.js';
 import { type RunContext, ShardRun } from './shard-run.js';
 
 /** Handlers whose signal has aborted and that have not ended, by shard. */
@@ -75,4 +74,20 @@ export class ShardRuns {
       );
     }
   }
+}
+
+/** What a worker has to do to obey its order. */
+interface WorkerStep {
+  /** Shards whose signal has to abort. They are released when their handlers have ended. */
+  readonly end: readonly string[];
+  /** Shards whose handler has to start. */
+  readonly start: readonly (readonly [shard: string, holding: Holding])[];
+}
+
+/** A shard that has another holding now ends first. It starts when this is asked again after its end. */
+export function workerStep(ordered: Holdings, held: Holdings): WorkerStep {
+  return {
+    end: [...held].filter(([shard, { epoch }]) => ordered.get(shard)?.epoch !== epoch).map(([shard]) => shard),
+    start: [...ordered].filter(([shard]) => !held.has(shard)),
+  };
 }

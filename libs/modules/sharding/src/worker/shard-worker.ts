@@ -1,22 +1,16 @@
-import { type Client, ClientClosedError } from '@corral/client';
-import { checkFunction, checkOptionNames, logWarnings } from '@corral/client/internal';
+import { type Client, ClientClosedError, InvalidOptionError } from '@corral/client';
+import { checkFunction, checkOneOf, checkOptionNames, logWarnings, type OptionNames } from '@corral/client/internal';
 import { describeError, type Logger } from '@corral/primitives';
 import { type Grant, Mutex } from '@corral/recipes';
-import { ownHostName } from '@corral/recipes/internal';
+import { checkProcessReference, ownHostName, PROCESS_REFERENCE_OPTIONS } from '@corral/recipes/internal';
 import { keepTrying, onAbort, pause, type RetryPolicy } from '@corral/timing';
-import { ShardController } from '../controller/shard-controller.js';
-import { checkAmount } from '../model/check-values.js';
+import { type ControllerOptions, ShardController } from '../controller/shard-controller.js';
+import { checkAmount, checkAmounts, checkFlag, checkTexts } from '../model/check-values.js';
 import { staysInGroup, type Worker } from '../model/worker.js';
 import { decodeRoster } from '../znodes/data.js';
-import { Layout } from '../znodes/layout.js';
+import { checkName, Layout } from '../znodes/layout.js';
 import type { ServeOptions, ShardHandler } from './shard-run.js';
 import type { Leftovers } from './shard-runs.js';
-import {
-  checkWorkerChanges,
-  checkWorkerOptions,
-  type ShardWorkerOptions,
-  type WorkerChanges,
-} from './worker-options.js';
 import { WorkerSession } from './worker-session.js';
 
 /** After an error of the server, such as a missing permission, which an operator may correct. */
@@ -208,4 +202,62 @@ export class ShardWorker {
   readonly #noteProblem = (shard: string, problem: string | undefined): void => {
     if (problem !== undefined) this.#logger('warn', 'failed to serve shard', { group: this.#group, shard, problem });
   };
+}
+
+export interface ShardWorkerOptions extends Omit<Worker, 'awaySinceMs'>, Omit<ControllerOptions, 'id'> {
+  /** Whether this process can be elected as the controller of the group. At least one process must be electable. Default: `true`. */
+  readonly controls?: boolean;
+}
+
+/** What a worker may change about itself while it runs. */
+export type WorkerChanges = Partial<Omit<Worker, 'id' | 'incarnation' | 'host' | 'awaySinceMs'>>;
+
+const CHANGES: OptionNames<WorkerChanges> = {
+  zone: true,
+  weight: true,
+  tags: true,
+  capacities: true,
+  shardLoads: true,
+  isDraining: true,
+  readiness: true,
+};
+const OPTIONS: OptionNames<ShardWorkerOptions> = {
+  ...CHANGES,
+  ...PROCESS_REFERENCE_OPTIONS,
+  id: true,
+  controls: true,
+  logger: true,
+  root: true,
+  wallClockMs: true,
+};
+
+/** @throws InvalidOptionError */
+export function checkWorkerOptions(options: ShardWorkerOptions | undefined): ShardWorkerOptions {
+  if (options === undefined)
+    throw new InvalidOptionError('id', "is missing: give the worker a name, such as { id: 'w1' }");
+  const { controls, id, logger, wallClockMs } = checkOptionNames(options, OPTIONS);
+  checkName('id', id);
+  checkProcessReference(options);
+  checkFlag('controls', controls);
+  if (logger !== undefined) checkFunction('logger', logger);
+  if (wallClockMs !== undefined) checkFunction('wallClockMs', wallClockMs);
+  checkValues(options);
+  return options;
+}
+
+/** @throws InvalidOptionError */
+export function checkWorkerChanges(changes: WorkerChanges): WorkerChanges {
+  checkValues(checkOptionNames(changes, CHANGES));
+  return changes;
+}
+
+function checkValues(changes: WorkerChanges): void {
+  const { capacities = {}, isDraining, shardLoads = {}, tags = [], weight = 1, zone = '' } = changes;
+  if (typeof zone !== 'string') throw new InvalidOptionError('zone', 'must be a text');
+  checkTexts('tags', tags);
+  checkFlag('isDraining', isDraining);
+  if (changes.readiness !== undefined) checkOneOf('readiness', changes.readiness, ['not-ready', 'stopping']);
+  checkAmount('weight', weight);
+  checkAmounts('capacities', capacities);
+  checkAmounts('shardLoads', shardLoads);
 }

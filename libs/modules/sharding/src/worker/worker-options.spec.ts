@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { checkWorkerOptions, type ShardWorkerOptions } from './worker-options.js';
+import { checkWorkerOptions, type ShardWorkerOptions } from './shard-worker.js';
 
 it.each([
   [undefined, "id: is missing: give the worker a name, such as { id: 'w1' }"],

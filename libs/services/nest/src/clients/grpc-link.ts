@@ -1,7 +1,7 @@
 import { microservices } from '../microservices/load.js';
 import type { ClientGrpcProxy, GrpcOptions as NestGrpcOptions } from '../microservices/types.js';
 import { type GrpcChannel, READY } from './grpc-channel.js';
-import type { Connection, InstanceAddress } from './instance-link.js';
+import type { Connection, InstanceAddress } from './instance-links.js';
 
 /** The options of Nest's gRPC transport without the URL. */
 export type GrpcOptions = Omit<NestGrpcOptions['options'], 'url'>;

@@ -26,8 +26,7 @@ import {
   ServiceTimeoutError,
   ServiceUnreachableError,
 } from './client-errors.js';
-import type { Connection, InstanceAddress } from './instance-link.js';
-import { InstanceLinks } from './instance-links.js';
+import { type Connection, type InstanceAddress, InstanceLinks } from './instance-links.js';
 import { LightController } from './light-controller.js';
 import type { ServicePool } from './service-pool.js';
 

@@ -1,12 +1,12 @@
 import {
-  NoInstanceError,
   type CallOutcome,
+  NoInstanceError,
   type PickedInstance,
   type PickOptions,
   type ServiceInstance,
 } from '@corral/registry';
 import type { ReadPacket, WritePacket } from '@nestjs/microservices';
-import type { InstanceAddress, InstanceLink } from './instance-link.js';
+import type { InstanceAddress, InstanceLink } from './instance-links.js';
 import type { ServicePool } from './service-pool.js';
 
 /** A pool that picks its instances in turn. The test sets the instances. */

@@ -1,18 +1,19 @@
 import type { Timers } from '@corral/client';
-import { NoInstanceError } from '@corral/registry';
+import { messageOf } from '@corral/primitives';
+import { type InstancePool, isServing, NoInstanceError } from '@corral/registry';
+import { MISDIRECTED } from '@corral/registry/internal';
 import { onAbort } from '@corral/timing';
 import type { OnApplicationShutdown } from '@nestjs/common';
 import { EventEmitter } from 'node:events';
-import type { Observable } from 'rxjs';
+import { distinctUntilChanged, type Observable, ReplaySubject } from 'rxjs';
 import { ActivePool } from '../failover/active-pool.js';
-import { emitToActive } from '../failover/emit-to-active.js';
 import { ClientProxyBase } from '../microservices/client-proxy-base.js';
 import { statusOfRpcError } from '../microservices/rpc-errors.js';
 import type { ReadPacket, WritePacket } from '../microservices/types.js';
+import { log } from '../nest-logging.js';
 import type { ServiceClientSettings } from './check-client-settings.js';
 import { ServiceUnreachableError } from './client-errors.js';
-import { ClientStatus } from './client-status.js';
-import type { InstanceAddress, InstanceLink } from './instance-link.js';
+import type { InstanceAddress, InstanceLink } from './instance-links.js';
 import { LightController } from './light-controller.js';
 import { type Exchange, ServiceCaller } from './service-caller.js';
 import type { ServicePool } from './service-pool.js';
@@ -173,4 +174,89 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
     this.#stopWatchingPool();
     this.#pool.close();
   }
+}
+
+/** The values of Nest's `TcpStatus`. */
+type Status = 'connected' | 'disconnected';
+
+/**
+ * Tells whether a client can reach its service. Connections to single instances come and go with each deployment, so the status does not
+ * follow them. The status is `connected` while an instance is serving, unless the last message could reach no instance.
+ */
+class ClientStatus {
+  readonly #pool: Pick<InstancePool, 'instances'>;
+  readonly #values = new ReplaySubject<Status>(1);
+  /** Like Nest's clients, this one has no status before its first `connect()`, and stays `disconnected` after `close()`. */
+  #isOpen = false;
+  #isUnreachable = false;
+
+  constructor(pool: Pick<InstancePool, 'instances'>) {
+    this.#pool = pool;
+  }
+
+  get changes(): Observable<Status> {
+    return this.#values.pipe(distinctUntilChanged());
+  }
+
+  open(): void {
+    if (this.#isOpen) return;
+    this.#isOpen = true;
+    this.poolChanged();
+  }
+
+  /** Clears the last failure to connect, because the change may have added a reachable instance. */
+  poolChanged(): void {
+    this.#isUnreachable = false;
+    this.#publish();
+  }
+
+  setReachable(isReachable: boolean): void {
+    if (this.#isUnreachable === !isReachable) return;
+    this.#isUnreachable = !isReachable;
+    this.#publish();
+  }
+
+  close(): void {
+    if (this.#isOpen) this.#values.next('disconnected');
+    this.#isOpen = false;
+  }
+
+  #publish(): void {
+    if (!this.#isOpen) return;
+    this.#values.next(!this.#isUnreachable && this.#pool.instances.some(isServing) ? 'connected' : 'disconnected');
+  }
+}
+
+/** A replica that is not active refuses at once. After this time, the handler is at work, or the server sends no receipts. */
+const RECEIPT_MS_MAX = 5000;
+
+/**
+ * Resolves when the event is sent, because nobody waits for the handler of an event. The call goes on in the background until the receipt
+ * comes, so that a refused event is repeated as a message would be.
+ */
+function emitToActive(
+  packet: ReadPacket,
+  call: (exchange: Exchange<InstanceLink, void>) => Promise<void>,
+): Promise<void> {
+  return new Promise((resolve, reject) => {
+    let isRefused = false;
+    const exchange: Exchange<InstanceLink, void> = async (link) => {
+      let onReceipt: (receipt: WritePacket) => void = () => undefined;
+      const receipt = new Promise<WritePacket>((received) => (onReceipt = received));
+      const forget = await link.eventWithReceipt(packet, onReceipt);
+      isRefused = false;
+      resolve();
+      const timer = setTimeout(onReceipt, RECEIPT_MS_MAX, {}).unref();
+      const err: unknown = (await receipt).err;
+      clearTimeout(timer);
+      forget();
+      isRefused = statusOfRpcError(err) === MISDIRECTED;
+      return { value: undefined, status: isRefused ? MISDIRECTED : 200 };
+    };
+    const end = (error = new Error('the active has kept refusing it')): void => {
+      if (isRefused) log('error', 'no active has taken an event', { pattern: packet.pattern, error: messageOf(error) });
+      reject(error);
+    };
+    call(exchange).then(() => isRefused && end(), end);
+  });
 }

@@ -3,7 +3,7 @@ import type { EventEmitter } from 'node:events';
 import { microservices } from '../microservices/load.js';
 import { RECEIPT_FIELD } from '../microservices/rpc-errors.js';
 import type { ReadPacket, TcpClientOptions, WritePacket } from '../microservices/types.js';
-import type { InstanceAddress, InstanceLink } from './instance-link.js';
+import type { InstanceAddress, InstanceLink } from './instance-links.js';
 
 /** The options of a TCP connection without host and port. */
 export type TcpOptions = Omit<NonNullable<TcpClientOptions['options']>, 'host' | 'port'>;

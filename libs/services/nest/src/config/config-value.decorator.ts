@@ -4,7 +4,6 @@ import { Inject, Optional } from '@nestjs/common';
 import { Reflector } from '@nestjs/core';
 import { log } from '../nest-logging.js';
 import { asDeclared, type ScalarType, scalarTypeOf, typeOfValue } from './declared-type.js';
-import { isReadByFrameworkScan } from './framework-scan.js';
 import { LiveConfigService } from './live-config.service.js';
 import type { DeclaredValue } from './typed-configs.js';
 
@@ -108,4 +107,18 @@ function bindDefaults(this: Decorated, _reflector: Reflector): void {
     };
     Object.defineProperty(this, property, { get, set: (next: unknown) => (value = next), configurable: true });
   }
+}
+
+/** The functions of @nestjs/microservices and @nestjs/websockets that read every property of a class while they look for their decorators. */
+const SCANS = /\bscanFor(?:Client|Server)Hooks\b/u;
+
+/**
+ * Tells whether NestJS itself is the caller of a getter. Such a read keeps no value, so it must not count as a read at the start. Only the
+ * stack distinguishes that read from a spread by the application, which does keep the value. Capturing the stack is slow, so call this
+ * function only while the application starts.
+ */
+function isReadByFrameworkScan(getter: () => unknown): boolean {
+  const trace: { stack?: string } = {};
+  Error.captureStackTrace(trace, getter);
+  return SCANS.test(trace.stack?.split('\n', 2)[1] ?? '');
 }

@@ -1,3 +1,4 @@
+import { AsyncQueue } from '@corral/client/internal';
 import type { CloseOptions, ConfigSnapshot, ConfigValue, SubscriptionFailure } from '@corral/live-config';
 import type { Declaration, DeclaredKey } from '@corral/live-config/internal';
 import {
@@ -10,8 +11,7 @@ import {
 import { onAbort } from '@corral/timing';
 import type { Type } from '@nestjs/common';
 import { isDeepStrictEqual } from 'node:util';
-import { Subject } from 'rxjs';
-import { ConfigStream } from './config-stream.js';
+import { Observable, Subject, type Subscriber, Subscription, type TeardownLogic } from 'rxjs';
 import type { TypedConfig } from './typed-config.js';
 import type { TypedConfigs } from './typed-configs.js';
 
@@ -167,5 +167,30 @@ export class LiveConfigService {
     throw new ConfigUsageError(
       'this application has no configuration: CorralModule.forRoot({ config: { namespace, application } }) gives it one',
     );
+  }
+}
+
+/**
+ * The values of a path over time, as an rxjs Observable and as an async iterable.
+ *
+ * The stream emits the current value first, and then each value that differs from the previous one. A slow iteration skips to the newest
+ * value. Subscriptions and iterations end when the application shuts down or the signal of `observe` aborts.
+ */
+export class ConfigStream<T> extends Observable<T> implements AsyncIterable<T> {
+  constructor(subscribe: (this: Observable<T>, subscriber: Subscriber<T>) => TeardownLogic) {
+    super(subscribe);
+  }
+
+  [Symbol.asyncIterator](): AsyncIterator<T, undefined> {
+    const subscription = new Subscription();
+    const queue = new AsyncQueue<T>({ onEnd: () => subscription.unsubscribe() });
+    subscription.add(
+      this.subscribe({
+        next: (value) => queue.push(value),
+        error: (error: unknown) => queue.end(error instanceof Error ? error : new Error(String(error))),
+        complete: () => queue.end(),
+      }),
+    );
+    return queue;
   }
 }

@@ -4,7 +4,7 @@ import { UnauthorizedException } from '@nestjs/common';
 import { ExternalContextCreator, NestFactory } from '@nestjs/core';
 import { EventEmitter } from 'node:events';
 import type { Server } from 'node:http';
-import { observeThrownErrors } from './thrown-errors.js';
+import { observeThrownErrors } from '../lifecycle/process-health.js';
 
 it('counts the error of a resolver that Nest calls as GraphQL does, although the status is 200', async () => {
   const app = await NestFactory.createApplicationContext({ module: class Empty {} }, { logger: false });

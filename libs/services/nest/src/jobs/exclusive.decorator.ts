@@ -1,3 +1,4 @@
+import type { Grant } from '@corral/recipes';
 import type { FiringGrant } from '@corral/sdk';
 import {
   checkExclusive,
@@ -8,11 +9,10 @@ import {
 } from '@corral/sdk/internal';
 import { Inject, Optional } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { MethodMarks } from '../method-marks.js';
 import { log } from '../nest-logging.js';
 import { cronDueAtMs, cronJobsIn, type CronOptions, isIntervalFiring } from './cron-due-time.js';
-import { jobArguments } from './job-arguments.js';
-import { callThrough, type Method, type Run, runInside, standFor } from './outer-calls.js';
 
 /** NestJS injects `ExclusiveJobs` and its own modules into these hidden properties of an instance. */
 const JOBS = Symbol('corral:exclusive-jobs');
@@ -184,4 +184,102 @@ function standInGrant(name: string): FiringGrant {
     release,
     [Symbol.asyncDispose]: release,
   };
+}
+
+const GRANT_INDEX = Symbol('corral:job-grant');
+
+/**
+ * Passes the `Grant` of a run to this parameter of a method with `@Exclusive`. Put it after the method's own parameters, and make it optional,
+ * so that callers can leave it out.
+ *
+ * @example
+ * ```ts
+ * import { Exclusive, type Grant, JobGrant } from '@corral/nest';
+ * import { Injectable } from '@nestjs/common';
+ *
+ * @Injectable()
+ * class Reports {
+ *   @Exclusive('report', { hasSchedule: false })
+ *   async send(recipient: string, @JobGrant() grant?: Grant) {
+ *     grant?.throwIfLost();
+ *   }
+ * }
+ * ```
+ */
+export function JobGrant(): ParameterDecorator {
+  return (prototype, property, index) => Reflect.defineMetadata(GRANT_INDEX, index, prototype, property ?? '');
+}
+
+/**
+ * Returns the arguments for a method with `@Exclusive`. If the caller gave arguments, the grant goes only to a parameter with
+ * `@JobGrant()`, because any other parameter may have a default.
+ */
+function jobArguments(
+  prototype: object,
+  property: string | symbol,
+  given: readonly unknown[],
+  grant: Grant,
+): unknown[] {
+  const index = Reflect.getOwnMetadata(GRANT_INDEX, prototype, property) as number | undefined;
+  if (index !== undefined) return Object.assign([...given], { [index]: grant });
+  // `@Cron` calls its method with one argument, which is undefined.
+  return given.length <= 1 && given[0] === undefined ? [grant] : [...given];
+}
+
+// A decorator above `@Exclusive`, such as that of a transaction, goes on working after the method has returned. The run must last until then,
+// or it would count as finished before its commit. So such a method gets one more wrapper outside all decorators, which tells the lock inside
+// when the whole call has ended. The lock stays inside, because a decorator above may decide that this replica should not run the job.
+
+type Method = (this: unknown, ...args: unknown[]) => unknown;
+type Run = (grant: Grant) => unknown;
+
+/** One call through all decorators of a method. */
+interface OuterCall {
+  /** The wrapper of `@Exclusive` that this call leads to, until the call has ended. */
+  inner: Method | undefined;
+  grant: Grant | undefined;
+  /** The result of the last entry into the method. A decorator may repeat it, or catch its error. */
+  outcome?: Promise<unknown>;
+  readonly ended: Promise<unknown>;
+  /** Settles when the run is recorded and its lock is released. */
+  recorded?: Promise<unknown>;
+}
+
+const calls = new AsyncLocalStorage<OuterCall | undefined>();
+
+/** Calls the decorators around `inner`. A run that is resumed has its grant already, and fails if the method has. */
+async function callThrough(inner: Method, decorated: () => unknown, grant?: Grant): Promise<unknown> {
+  let end!: (result: Promise<unknown>) => void;
+  const call: OuterCall = { inner, grant, ended: new Promise((resolve) => (end = resolve)) };
+  end(calls.run(call, async () => await decorated()));
+  try {
+    const result = await call.ended;
+    return grant === undefined ? result : await call.outcome;
+  } finally {
+    call.inner = undefined;
+    await call.recorded;
+  }
+}
+
+/** Runs the method under the lock that `lock` takes, and keeps that until the decorators above `inner` have returned. */
+function runInside(inner: Method, run: Run, lock: (run: Run) => Promise<unknown>): Promise<unknown> {
+  const call = calls.getStore();
+  if (call?.inner !== inner) return lock(run);
+  const enter = (grant: Grant): Promise<unknown> => (call.outcome = calls.run(undefined, async () => await run(grant)));
+  if (call.grant !== undefined) return enter(call.grant);
+  return new Promise((resolve, reject) => {
+    call.recorded = lock(async (grant) => {
+      resolve(enter((call.grant = grant)));
+      await call.ended;
+      return call.outcome;
+    }).then(resolve, reject);
+  });
+}
+
+/** Makes a wrapper look like its method. NestJS reads decorators from the function, and names a handler by it. */
+function standFor(wrapper: Method, method: Method): Method {
+  Object.defineProperty(wrapper, 'name', { value: method.name });
+  for (const key of Reflect.getMetadataKeys(method))
+    Reflect.defineMetadata(key, Reflect.getMetadata(key, method), wrapper);
+  return wrapper;
 }

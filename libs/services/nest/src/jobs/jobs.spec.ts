@@ -7,8 +7,7 @@ import { Cron, Interval, ScheduleModule } from '@nestjs/schedule';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CorralApi } from '../connection/corral-api.js';
 import { startExample, stopExamples } from '../examples/example.fake.js';
-import { Exclusive } from './exclusive.decorator.js';
-import { JobGrant } from './job-arguments.js';
+import { Exclusive, JobGrant } from './exclusive.decorator.js';
 import { Leader, type Leadership } from './leader.decorator.js';
 
 afterEach(stopExamples);

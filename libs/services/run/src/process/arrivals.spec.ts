@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { acceptedCountIn, Arrivals } from './arrivals.js';
+import { acceptedCountIn, Arrivals } from './open-connections.js';
 import { acceptedAt } from './socket-table.js';
 
 type Sample = readonly [count: number, others?: string];

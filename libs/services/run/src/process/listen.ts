@@ -1,8 +1,6 @@
 import { describeSystemError } from '@corral/primitives';
 import { once } from 'node:events';
 import type { Server } from 'node:net';
-import { type Address, formatAddress } from './address.js';
-import { AgentSetupError } from './setup-error.js';
 
 /** @throws AgentSetupError */
 export async function listen(server: Server, address: Address): Promise<void> {
@@ -14,4 +12,30 @@ export async function listen(server: Server, address: Address): Promise<void> {
       { cause },
     );
   }
+}
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Reads `host:port` or `[::1]:port`. The host has no character that needs quoting in a connection string. */
+export function parseAddress(text: string | undefined): Address | undefined {
+  const [, name, ipv6, port] = /^(?:(\w[\w.-]*)|\[([\da-fA-F:.]+)\]):(\d{1,5})$/.exec(text ?? '') ?? [];
+  const host = name ?? ipv6;
+  return host === undefined || Number(port) < 1 || Number(port) > 65_535 ? undefined : { host, port: Number(port) };
+}
+
+export const formatAddress = ({ host, port }: Address): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;
+
+/** @throws if the candidate has no usable address */
+export function addressOf({ address, id }: { readonly id: string; readonly address?: string }): Address {
+  const parsed = parseAddress(address);
+  if (parsed === undefined) throw new Error(`${id} has no address of the form HOST:PORT`);
+  return parsed;
+}
+
+/** The agent cannot start. The message names the cause and the remedy. */
+export class AgentSetupError extends Error {
+  override readonly name = 'AgentSetupError';
 }

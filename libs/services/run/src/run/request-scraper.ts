@@ -1,12 +1,12 @@
 import type { ConfigSubscriptionHandle } from '@corral/api';
 import type { TrafficMeter } from '@corral/api/internal';
+import type { RequestOutcome } from '@corral/live-config';
+import { OTHER_REQUESTS } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
 import { pauseUnlessAborted, withLimit } from '@corral/timing';
 import { HttpStatusError } from './http-requests.js';
 import type { MetricsSpec, RunOptions } from './options.js';
-import { openRequestsIn, type PageCounts, routesIn, sumRoutes } from './request-metrics.js';
-import { requestsBetween, type RouteReading } from './route-growth.js';
-import { HangingRequests, HighestCounts, UserRequests } from './user-requests.js';
+import { openRequestsIn, type PageCounts, routesIn, type RouteTotals, sumRoutes } from './request-metrics.js';
 
 const TICK_MS = 1000;
 /** Outside a rollout, the counts are needed only to compare a canary with its own past. */
@@ -164,5 +164,191 @@ export class RequestScraper {
         this.#url = to.href;
       }
     }
+  }
+}
+
+// Turns two readings of a program's metrics into the requests between them, by route and duration.
+
+type RouteReading = ReadonlyMap<string, RouteTotals>;
+type Counted = [outcome: RequestOutcome, count: number, route?: string, durationMs?: number];
+
+/**
+ * `users` are the requests of users between the readings. The other served requests are the run's own checks and scrapes, which are taken
+ * from the routes that end like `ownPaths`. If the routes do not add up, as when several workers answer in turn, only `users` are counted.
+ */
+export function requestsBetween(
+  before: RouteReading,
+  now: RouteReading,
+  users: PageCounts,
+  ownPaths: readonly string[],
+): Counted[] {
+  const isOwn = (name: string): number =>
+    Number(name === OTHER_REQUESTS || ownPaths.some((path) => name.endsWith(path)));
+  const grown = [...now].map(([name, totals]) => ({ name, ...growthOf(before.get(name), totals) }));
+  const sums = sumRoutes(grown);
+  let ownCount = sums.served - users.served;
+  const hasFallen = grown.some(({ failed, refused, served }) => Math.min(failed, refused, served) < 0);
+  if (hasFallen || ownCount < 0 || sums.failed !== users.failed || sums.refused !== users.refused)
+    return Object.entries(users) as Counted[];
+  return grown
+    .sort((a, b) => isOwn(b.name) - isOwn(a.name))
+    .flatMap((route): Counted[] => {
+      const served = Math.max(0, route.served - ownCount);
+      ownCount -= route.served - served;
+      const timed = durationsOf(route, served).map(([count, ms]): Counted => ['served', count, route.name, ms]);
+      return [['failed', route.failed, route.name], ['refused', route.refused, route.name], ...timed];
+    });
+}
+
+function growthOf(before: RouteTotals | undefined, now: RouteTotals): RouteTotals {
+  const less = (key: Exclude<keyof RouteTotals, 'buckets'>): number => now[key] - (before?.[key] ?? 0);
+  return {
+    served: less('served'),
+    refused: less('refused'),
+    failed: less('failed'),
+    timedCount: less('timedCount'),
+    timedMs: less('timedMs'),
+    buckets: new Map([...now.buckets].map(([endMs, count]) => [endMs, count - (before?.buckets.get(endMs) ?? 0)])),
+  };
+}
+
+/**
+ * Divides the served requests as the buckets are divided. Exporters have few buckets, or none as Micrometer by default, so a request is
+ * given the duration within its bucket that is nearest to the mean.
+ */
+function durationsOf({ buckets, timedCount, timedMs }: RouteTotals, served: number): [count: number, ms: number][] {
+  if (timedCount <= 0) return [[served, 0]];
+  let [startMs, givenCount] = [0, 0];
+  return [...[...buckets].sort(([a], [b]) => a - b), [Infinity, timedCount] as const].map(([endMs, upTo]) => {
+    const count = Math.max(0, Math.round(served * Math.min(1, upTo / timedCount)) - givenCount);
+    const ms = Math.min(endMs, Math.max(startMs, timedMs / timedCount));
+    [startMs, givenCount] = [endMs, givenCount + count];
+    return [count, ms];
+  });
+}
+
+// Finds the requests of users in the successive readings of a program's metrics.
+
+const OUTCOMES = ['served', 'refused', 'failed'] as const;
+/** A user's request may fall into a measurement, so it is made up to this often. */
+const MEASUREMENTS_MAX = 3;
+/** A request hangs when it has been open at this many readings, which a gate takes once a second. */
+const HANGING_READINGS = 10;
+/** A quiet service has had an ordinary request after this many readings, and the gate has not given its last verdict yet. */
+const LATE_READINGS = 200;
+/** Counters fall when a process restarts. If they do so this often within that many readings, several workers answer in turn. */
+const FALLS_MAX = 3;
+const FALLS_READINGS = 30;
+/** Outside a rollout, this many readings cover a minute. */
+const USUAL_READINGS = 4;
+
+/** The requests that the run itself has made since the last reading. */
+interface OwnRequests {
+  readonly scrapes: number;
+  readonly checks: number;
+}
+
+/**
+ * Takes the run's own scrapes and checks out of the counter of one process, because they pass for users unless a label has their exact path.
+ * Programs differ in which of the two they count, so the run measures that by making them in quick succession.
+ */
+export class UserRequests {
+  #last: PageCounts;
+  /** The least that a scrape alone, and a check with a scrape, have added to the counter. Only other requests can make them add more. */
+  #perScrape = 1;
+  #perBoth = Infinity;
+  #measurementCount = 0;
+  /** A program may count a check one reading later than the run does. */
+  #lateChecks = 0;
+
+  constructor(first: PageCounts) {
+    this.#last = first;
+  }
+
+  get #perCheck(): number {
+    return Math.min(1, Math.max(0, this.#perBoth - this.#perScrape));
+  }
+
+  get needsMeasurement(): boolean {
+    return this.#perScrape + this.#perCheck > 0 && this.#measurementCount < MEASUREMENTS_MAX;
+  }
+
+  /** Takes three readings in a row, with a check between the last two. */
+  measure(first: PageCounts, second: PageCounts, third: PageCounts): void {
+    this.#measurementCount += 1;
+    this.#perScrape = Math.min(this.#perScrape, Math.max(0, second.served - first.served));
+    this.#perBoth = Math.min(this.#perBoth, third.served - second.served);
+  }
+
+  /** Returns the requests since the last reading, or `undefined` if a count has fallen, because another process has it then. */
+  since(now: PageCounts, { checks, scrapes }: OwnRequests): Record<RequestOutcome, number> | undefined {
+    const [served = 0, refused = 0, failed = 0] = OUTCOMES.map((each) => now[each] - this.#last[each]);
+    if (Math.min(served, refused, failed) < 0) return undefined;
+    this.#last = now;
+    const surplus = served - this.#lateChecks - scrapes * this.#perScrape - checks * this.#perCheck;
+    this.#lateChecks = surplus < 0 && checks > 0 ? this.#perCheck : 0;
+    return { served: Math.max(0, surplus), refused, failed };
+  }
+}
+
+/**
+ * Finds requests that hang, which no counter shows. Streams stay open too, so open requests count only beyond their number before the rollout,
+ * and only while the process serves nothing. The first counts at once, which makes the gate wait, and the others count late.
+ */
+export class HangingRequests {
+  #usual: number[] = [];
+  #recent: number[] = [];
+  #readingCount = 0;
+  #countedCount = 0;
+  #hasServed = false;
+
+  /** Takes a reading while no gate asks. */
+  noteUsual(open: number): void {
+    this.#usual = [...this.#usual, open].slice(-USUAL_READINGS);
+    this.reset();
+  }
+
+  reset(): void {
+    [this.#recent, this.#readingCount, this.#countedCount, this.#hasServed] = [[], 0, 0, false];
+  }
+
+  /** Takes a reading for a gate, and returns how many more requests count as failed. */
+  next(open: number, servedCount: number): number {
+    this.#hasServed ||= servedCount > 0;
+    this.#readingCount += 1;
+    this.#recent = [...this.#recent, open].slice(-HANGING_READINGS);
+    if (this.#hasServed || this.#recent.length < HANGING_READINGS) return 0;
+    // The scrape itself may be open, also if there has been no reading before the rollout.
+    const hanging = Math.min(...this.#recent) - Math.max(1, ...this.#usual);
+    const added = Math.max(
+      0,
+      Math.min(hanging, this.#readingCount < LATE_READINGS ? 1 : Infinity) - this.#countedCount,
+    );
+    this.#countedCount += added;
+    return added;
+  }
+}
+
+/** Evens out the counters of several workers that answer in turn, by keeping the highest value of each. */
+class HighestCounts {
+  #falls: boolean[] = [];
+  #last: PageCounts | undefined;
+  #highest: PageCounts | undefined;
+
+  /** Whether the counters fall too often for restarts. */
+  get areFalling(): boolean {
+    return this.#falls.filter(Boolean).length >= FALLS_MAX;
+  }
+
+  reset(): void {
+    this.#last = this.#highest = undefined;
+  }
+
+  next(counts: PageCounts): PageCounts {
+    const [last = counts, highest = counts] = [this.#last, this.#highest];
+    this.#falls = [...this.#falls, OUTCOMES.some((each) => counts[each] < last[each])].slice(-FALLS_READINGS);
+    this.#last = counts;
+    const [served = 0, refused = 0, failed = 0] = OUTCOMES.map((each) => Math.max(counts[each], highest[each]));
+    return (this.#highest = this.areFalling ? { served, refused, failed } : counts);
   }
 }

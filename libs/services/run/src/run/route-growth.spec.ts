@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { routesIn, sumRoutes } from './request-metrics.js';
-import { requestsBetween } from './route-growth.js';
+import { requestsBetween } from './request-scraper.js';
 
 function requestsIn(page: string, ownCount = 0) {
   const routes = routesIn(page, { ignoredPaths: ['/ping'] })!;

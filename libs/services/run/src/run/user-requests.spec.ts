@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { HangingRequests, UserRequests } from './user-requests.js';
+import { HangingRequests, UserRequests } from './request-scraper.js';
 
 const NONE = { served: 0, refused: 0, failed: 0 };
 

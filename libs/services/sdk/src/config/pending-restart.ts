@@ -2,7 +2,7 @@ import type { ConfigSnapshot, ConfigTree, SnapshotValidator } from '@corral/live
 import { type Reservations, restartReason, valueAt } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
-import type { Subscription } from '../ports/configuration.js';
+import type { Subscription } from '../ports/ports.js';
 import { type Environment, type Variables, variablesOf } from '../variables/variables.js';
 import type { ConfigIssue } from './config-errors.js';
 import { covers, type StartReads } from './start-reads.js';

@@ -1,6 +1,6 @@
 import type { ConfigSnapshot } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
-import type { ConnectionStatus } from '../ports/connection.js';
+import type { ConnectionStatus } from '../ports/ports.js';
 
 /** Logs that a process starts on values that may be older than the release in force. */
 export function warnIfStale({ release, source }: ConfigSnapshot, { state }: ConnectionStatus, log: Logger): void {

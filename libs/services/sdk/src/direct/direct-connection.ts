@@ -10,7 +10,7 @@ import {
 import type { Registry } from '@corral/registry';
 import type { HostClock } from '@corral/timing';
 import type { DirectOptions } from '../connection/resolve-connection.js';
-import type { Connection } from '../ports/connection.js';
+import type { Connection } from '../ports/ports.js';
 
 /** A session with the ensemble. */
 export class DirectConnection implements Connection {

@@ -3,12 +3,12 @@ import { type CandidateOptions, Failover, FailoverGroup } from '@corral/failover
 import { Election, type Grant } from '@corral/recipes';
 import {
   inJobTurn,
-  ownHostName,
-  type ReplicaJobHistory,
   type JobRun,
   type JobTurn,
   type NameUser,
+  ownHostName,
   readJob,
+  type ReplicaJobHistory,
   storeRun,
   type UsedName,
   useName,
@@ -22,7 +22,7 @@ import {
   ShardWorker,
   type ShardWorkerOptions,
 } from '@corral/sharding';
-import { type ActiveFinder, Coordination, type ShardOwners } from '../ports/coordination.js';
+import { type ActiveFinder, Coordination, type ShardOwners } from '../ports/ports.js';
 
 /** The parent znode of the elections of `@Leader`. `corral elect` and platforms look for elections under the same path. */
 export const ELECTIONS_PATH = '/elections';

@@ -3,7 +3,7 @@ import type { ProcessReference } from '@corral/recipes';
 import type { HostClock } from '@corral/timing';
 import type { CorralUses } from '../corral-options.js';
 import type { ProcessState } from '../lifecycle/process-state.js';
-import type { Coordination } from '../ports/coordination.js';
+import type { Coordination } from '../ports/ports.js';
 import type { Registrar } from '../registration/registrar.js';
 
 /** What the elections, candidacies and shard workers of a process share. */

@@ -1,7 +1,6 @@
 import { HostClock } from '@corral/timing';
 import { expect, it, jest } from '@jest/globals';
-import type { Coordination } from '../ports/coordination.js';
-import type { Discovery } from '../ports/discovery.js';
+import type { Coordination, Discovery } from '../ports/ports.js';
 import { RoleHolders } from './role-holders.js';
 
 it.each([

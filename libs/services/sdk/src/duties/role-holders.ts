@@ -2,8 +2,7 @@ import type { Active, Transition } from '@corral/failover';
 import type { Key } from '@corral/primitives';
 import type { InstancePool } from '@corral/registry';
 import { type HostClock, linkSignals, pauseUnlessAborted, unlessAborted } from '@corral/timing';
-import type { Coordination, ShardOwners } from '../ports/coordination.js';
-import type { Discovery } from '../ports/discovery.js';
+import type { Coordination, Discovery, ShardOwners } from '../ports/ports.js';
 import { hostPortOf } from './candidacy.js';
 
 /** A caller waits this long for the first state of a watch. After that, it gets the last known answer. */

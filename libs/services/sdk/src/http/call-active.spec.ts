@@ -3,9 +3,8 @@ import { HostClock } from '@corral/timing';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { channel } from 'node:diagnostics_channel';
 import { EventEmitter, once } from 'node:events';
-import type { Discovery } from '../ports/discovery.js';
-import { callActive } from './call-active.js';
-import { ServiceRoutes } from './service-routes.js';
+import type { Discovery } from '../ports/ports.js';
+import { callActive, ServiceRoutes } from './service-routes.js';
 
 const refused = Object.assign(new Error('connect ECONNREFUSED'), { syscall: 'connect' });
 

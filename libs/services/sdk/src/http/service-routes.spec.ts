@@ -1,6 +1,6 @@
 import { NoInstanceError, type PoolCallOptions } from '@corral/registry';
 import { expect, it, jest } from '@jest/globals';
-import type { Discovery } from '../ports/discovery.js';
+import type { Discovery } from '../ports/ports.js';
 import { routeFetch } from './route-fetch.js';
 import { ServiceRoutes } from './service-routes.js';
 

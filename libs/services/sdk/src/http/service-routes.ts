@@ -1,10 +1,9 @@
 import { CallFailedError, type InstancePool, NoInstanceError } from '@corral/registry';
-import { CALL_TIMEOUT_MS_DEFAULT } from '@corral/registry/internal';
+import { attemptHttp, CALL_TIMEOUT_MS_DEFAULT } from '@corral/registry/internal';
 import { countUnsentCall } from '../config/call-counting.js';
-import type { ActiveRoutes } from '../duties/try-active.js';
-import type { Discovery } from '../ports/discovery.js';
+import { type ActiveRoutes, tryActive } from '../duties/try-active.js';
+import type { Discovery } from '../ports/ports.js';
 import { anySignal } from './any-signal.js';
-import { callActive } from './call-active.js';
 import { checkHttpOptions, type HttpOptions } from './http-options.js';
 
 /** An HTTP request, described independently of the client that sends it. */
@@ -114,4 +113,28 @@ export class ServiceRoutes {
       throw error instanceof CallFailedError ? error.cause : error;
     }
   }
+}
+
+interface ActiveRequest {
+  readonly signal: AbortSignal | undefined;
+  readonly timeoutMs: number | undefined;
+  /** The address of an active does not say whether it has TLS, so its caller does. */
+  readonly scheme?: string | undefined;
+  readonly isRepeatable: boolean;
+}
+
+/** Sends an HTTP request to the active of a failover group. @throws what `tryActive` throws */
+export function callActive<T>(
+  routes: ActiveRoutes,
+  group: string,
+  send: (origin: string, signal: AbortSignal) => Promise<T>,
+  { isRepeatable, scheme = 'http', ...call }: ActiveRequest,
+): Promise<T> {
+  return tryActive(
+    routes,
+    group,
+    ({ address }, limits) =>
+      attemptHttp(`${scheme}://${address}`, () => send(`${scheme}://${address}`, limits.signal), limits),
+    { ...call, mayRepeat: () => isRepeatable },
+  );
 }

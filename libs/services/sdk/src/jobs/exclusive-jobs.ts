@@ -15,10 +15,9 @@ import { endsWithin, HostClock, onAbort, pauseUnlessAborted, unlessAborted } fro
 import type { DutyContext } from '../duties/duty-context.js';
 import { InProgress } from '../lifecycle/in-progress.js';
 import { fullNameOf, type JobName } from '../names/job-scope.js';
-import type { Discovery } from '../ports/discovery.js';
-import { type FiringGrant, jobGrantOf } from './job-grant.js';
+import type { Discovery } from '../ports/ports.js';
 import type { SkipReason } from './job-limits.js';
-import { type Firing, lastEndedMs, openRunOf, planRun } from './plan-run.js';
+import { type Firing, type FiringGrant, jobGrantOf, lastEndedMs, openRunOf, planRun } from './plan-run.js';
 
 /** A last run that lies further than this in the future was recorded by a wrong clock. */
 const CLOCK_SKEW_MS_MAX = 60_000;

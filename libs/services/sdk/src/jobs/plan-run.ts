@@ -1,5 +1,7 @@
 /** Decides what a firing does once it holds the lock of its job. */
-import { isUnfinished, type JobHistory, type JobRun } from '@corral/recipes/internal';
+import type { Grant } from '@corral/recipes';
+import { clockedSignal, DerivedGrant, isUnfinished, type JobHistory, type JobRun } from '@corral/recipes/internal';
+import { onAbort } from '@corral/timing';
 import type { ExclusiveOptions } from './job-limits.js';
 
 /** Two firings that are closer together than this always count as one. Each instance takes the time from the clock by which it fires. */
@@ -71,4 +73,42 @@ function gapMsOf(firing: Firing, runs: readonly JobRun[]): number {
   const [newestMs = 0, olderMs] = runs.slice(1, 3).map((older, index) => runs[index]!.dueAtMs - older.dueAtMs);
   const isEven = olderMs !== undefined && Math.abs(newestMs - olderMs) <= JITTER_SHARE * olderMs;
   return Math.max(SAME_FIRING_MS, Math.min(sinceLastCallMs, isEven ? newestMs : 2 * LATE_MS_MAX) / 2);
+}
+
+/** The argument of a job. */
+export interface FiringGrant extends Grant {
+  /** When the firing was due. Every attempt of one firing gets the same time, so it can be the key that makes a job idempotent. */
+  readonly dueAtMs: number;
+}
+
+/** The grant that a job gets. It also ends when a shutdown cannot wait any longer. */
+interface JobGrant {
+  readonly grant: FiringGrant;
+  /** Whether the job can have seen the grant end. If so, its return does not show that its work is done. */
+  mayHaveStopped(): boolean;
+  close(): void;
+}
+
+export function jobGrantOf(lock: Grant, dueAtMs: number, interrupted: AbortSignal): JobGrant {
+  const ended = new AbortController();
+  let [isUsed, hasEnded] = [false, false];
+  const stops = [lock.signal, interrupted].map((signal) =>
+    onAbort(signal, () => {
+      hasEnded = true;
+      ended.abort(signal.reason);
+    }),
+  );
+  const derived = new DerivedGrant(
+    clockedSignal(ended, () => lock.signal.aborted),
+    lock.fence,
+    () => lock.release(),
+  );
+  const grant = new Proxy(Object.assign(derived, { dueAtMs }), {
+    get: (target, name): unknown => {
+      isUsed ||= name !== 'dueAtMs';
+      const value: unknown = Reflect.get(target, name);
+      return typeof value === 'function' ? value.bind(target) : value;
+    },
+  });
+  return { grant, mayHaveStopped: () => isUsed && hasEnded, close: () => stops.forEach((stop) => stop()) };
 }

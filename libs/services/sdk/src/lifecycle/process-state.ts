@@ -17,7 +17,7 @@ import { errorMonitor, type EventEmitter } from 'node:events';
 import type { Server } from 'node:http';
 import { countCalls } from '../config/call-counting.js';
 import { type CountingOptions, countRequests } from '../config/request-counting.js';
-import type { Subscription } from '../ports/configuration.js';
+import type { Subscription } from '../ports/ports.js';
 import type { Registrar } from '../registration/registrar.js';
 import { InProgress } from './in-progress.js';
 

@@ -1,5 +1,5 @@
 import type { ServerActivity } from '../lifecycle/server-activity.js';
-import type { ConnectionStatus } from '../ports/connection.js';
+import type { ConnectionStatus } from '../ports/ports.js';
 import type { Registrar } from './registrar.js';
 
 export interface ReadinessOptions {

@@ -1,7 +1,7 @@
 import { ProblemError } from '@corral/api';
 import { endsWithin, HostClock } from '@corral/timing';
 import type { Server } from 'node:net';
-import type { ConnectionStatus } from '../ports/connection.js';
+import type { ConnectionStatus } from '../ports/ports.js';
 import { type Registrar, UNREACHABLE_AFTER_MS } from './registrar.js';
 
 /** A server whose `listen` has been called listens within this time. Otherwise the program calls it later, and must not be held up. */

@@ -14,8 +14,7 @@ import { checkServiceOptions } from './check-service-options.js';
 import { drainAndLeave } from './drain-and-leave.js';
 import { type Listener, portsOf } from './listening-ports.js';
 import type { ServiceOptions } from './service-options.js';
-import { localAddressOf, StartupCheck } from './startup-check.js';
-import { withStatusListener } from './with-status-listener.js';
+import { localAddressOf, StartupCheck, withStatusListener } from './startup-check.js';
 
 /**
  * `none`: this application registers no service. `waiting`: the server does not listen yet. `registering`: the request is in flight, or

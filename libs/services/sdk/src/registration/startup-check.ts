@@ -1,6 +1,6 @@
 import type { Timers } from '@corral/client';
 import { type Logger, messageOf } from '@corral/primitives';
-import type { HealthCheckSpec, InstanceSpec, ServiceInstance } from '@corral/registry';
+import type { HealthCheckSpec, InstanceSpec, Registration, ServiceInstance } from '@corral/registry';
 import { allChecks, type Probes } from '@corral/registry/internal';
 import { pause, withDeadline } from '@corral/timing';
 
@@ -88,4 +88,28 @@ export class StartupCheck {
 export function localAddressOf(bound: string): string {
   // A server on `::` also accepts IPv4, which works where loopback has no IPv6 address.
   return bound === '::' || bound === '0.0.0.0' ? '127.0.0.1' : bound;
+}
+
+/**
+ * Wraps a registration so that it calls the listener when its user sets a status. `onChange` cannot detect that, because setting `DOWN` on
+ * an instance that is `DOWN` changes nothing.
+ */
+export function withStatusListener(registration: Registration, listener: () => void): Registration {
+  return {
+    get instance() {
+      return registration.instance;
+    },
+    get isRegistered() {
+      return registration.isRegistered;
+    },
+    onChange: (onChange) => registration.onChange(onChange),
+    update: (patch, call) => {
+      // A patch that is the whole instance repeats the status without meaning to set it.
+      if (patch.status !== undefined && !('id' in patch)) listener();
+      return registration.update(patch, call);
+    },
+    report: (check, report, call) => registration.report(check, report, call),
+    drain: (options) => registration.drain(options),
+    leave: () => registration.leave(),
+  };
 }

@@ -1,7 +1,7 @@
 /** The messages between a supervisor and its application. */
 import type { ConfigSnapshot, RequestOutcome } from '@corral/live-config';
 import type { Declaration, Reservations } from '@corral/live-config/internal';
-import type { Subscription } from '../ports/configuration.js';
+import type { Subscription } from '../ports/ports.js';
 
 /** The supervisor describes itself to its application in this variable, as JSON. */
 export const SUPERVISOR = 'CORRAL_SUPERVISOR';

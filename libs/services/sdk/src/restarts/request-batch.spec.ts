@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { RequestBatch } from './request-batch.js';
+import { RequestBatch } from './supervisor-link.js';
 
 it('hands each request over once, with its route and class of duration, and keeps saying that it can count', () => {
   const batch = new RequestBatch();

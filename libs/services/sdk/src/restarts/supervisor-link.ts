@@ -7,10 +7,15 @@ import type {
   SubscriptionFailure,
 } from '@corral/live-config';
 import {
+  CLASS_COUNT,
+  classOf,
   ConfigNotReadyError,
   type Declaration,
+  isCall,
+  OTHER_CALLS,
   OTHER_REQUESTS,
   type Reservations,
+  ROUTES_MAX,
   SubscriberCallbacks,
   valueAt,
 } from '@corral/live-config/internal';
@@ -21,9 +26,10 @@ import { ConfigUsageError } from '../config/config-errors.js';
 import type { CorralUses } from '../corral-options.js';
 import { chosenName } from '../lifecycle/corral-process.js';
 import type { ProcessState } from '../lifecycle/process-state.js';
-import type { Subscription } from '../ports/configuration.js';
+import type { Subscription } from '../ports/ports.js';
 import type { Registrar } from '../registration/registrar.js';
 import {
+  type CountedRequests,
   type Message,
   type Questions,
   send,
@@ -32,7 +38,6 @@ import {
   type SupervisorInfo,
   type Verdict,
 } from './messages.js';
-import { RequestBatch } from './request-batch.js';
 
 let link: SupervisorLink | undefined;
 
@@ -177,5 +182,25 @@ export class SupervisorLink implements Subscription {
     if (error === undefined) return { ...this.#reservationsOf?.(next) };
     await callbacks.tell((this.current = previous), next);
     return { error: `a handler failed: ${error}` };
+  }
+}
+
+/** Collects the requests of an application until its supervisor asks. Those of one route and one class of duration share an entry. */
+export class RequestBatch {
+  readonly #routes = new Map<string, (CountedRequests | undefined)[]>();
+
+  count(outcome: RequestOutcome, count: number, wanted: string, durationMs: number): void {
+    const fits = this.#routes.size < (isCall(wanted) ? ROUTES_MAX / 2 : ROUTES_MAX) || this.#routes.has(wanted);
+    const route = fits ? wanted : isCall(wanted) ? OTHER_CALLS : OTHER_REQUESTS;
+    const entries = this.#routes.get(route) ?? this.#routes.set(route, Array.from({ length: CLASS_COUNT })).get(route)!;
+    (entries[classOf(outcome, durationMs)] ??= [outcome, 0, route, durationMs])[1] += count;
+  }
+
+  /** An entry of `OTHER_REQUESTS` is sent even with a count of 0, which says that an idle application can count. */
+  take(): CountedRequests[] {
+    const entries = [...this.#routes.values()].flat().filter((each) => each !== undefined);
+    const taken = entries.filter(([, count, route]) => count > 0 || route === OTHER_REQUESTS).map((each) => [...each]);
+    for (const each of entries) each[1] = 0;
+    return taken as CountedRequests[];
   }
 }

@@ -8,7 +8,7 @@ import type { ChildProcess } from 'node:child_process';
 import { isDeepStrictEqual } from 'node:util';
 import type { ConfigIssue } from '../config/config-errors.js';
 import { isGuest } from '../connection/guest.js';
-import type { FullSubscription } from '../ports/configuration.js';
+import type { FullSubscription } from '../ports/ports.js';
 import type { OwnConnection } from '../variables/own-connection.js';
 import { checkIsReleased } from '../variables/read-variables.js';
 import { Environment, type Variables, variablesOf } from '../variables/variables.js';

@@ -5,8 +5,7 @@ import { openPorts } from '../connection/open-ports.js';
 import { resolveOptions } from '../connection/resolve-options.js';
 import { checkCorralOptions, type ConfigOptions } from '../corral-options.js';
 import { type CorralProcess, processOf } from '../lifecycle/corral-process.js';
-import type { FullSubscription } from '../ports/configuration.js';
-import type { Ports } from '../ports/ports.js';
+import type { FullSubscription, Ports } from '../ports/ports.js';
 import { configOfEnvironment } from './config-of-environment.js';
 
 /** A connection that exists before the application does, so that only the environment describes it. */

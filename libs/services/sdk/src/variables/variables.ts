@@ -1,7 +1,25 @@
 import type { ConfigTree } from '@corral/live-config';
-import type { Logger } from '@corral/primitives';
-import { PROTECTED_VARIABLES } from './protected-variables.js';
 import { hiddenReason } from '@corral/live-config/internal';
+import type { Logger } from '@corral/primitives';
+
+/** Variables that select the code that a process loads, whom it trusts, or where its traffic goes. */
+export const PROTECTED_VARIABLES = new RegExp(
+  `^(?:${[
+    // The loader and the C library
+    '(?:LD|DYLD|GLIBC|MALLOC)_.*|GCONV_PATH|LOCPATH|NLSPATH|HOSTALIASES|LOCALDOMAIN|RES_OPTIONS|TZDIR',
+    // Shells, and programs that others start
+    'PATH|HOME|TMPDIR|XDG_.*|SHELL|SHELLOPTS|BASHOPTS|BASH_.*|IFS|CDPATH|PS4|PROMPT_COMMAND|ZDOTDIR|EDITOR|VISUAL|PAGER',
+    'BROWSER|LESSOPEN|SSH_ASKPASS|GIT_(?:SSH.*|EXEC_PATH|CONFIG.*|ASKPASS|PROXY_COMMAND|EXTERNAL_DIFF|PAGER|EDITOR)',
+    // Runtimes
+    'NODE_(?:OPTIONS|PATH|EXTRA_CA_CERTS|TLS_REJECT_UNAUTHORIZED|REPL_EXTERNAL_MODULE|COMPILE_CACHE)|NPM_CONFIG_.*|BUN_OPTIONS',
+    'PYTHON.*|GUNICORN_CMD_ARGS|PERL.*|RUBY.*|GEM_(?:HOME|PATH)|BUNDLE_GEMFILE|LUA_(?:INIT|C?PATH).*|PHPRC|PHP_INI_SCAN_DIR',
+    'CLASSPATH|JAVA_HOME|LOADER_PATH|.*JAVA_(?:TOOL_)?OPT(?:ION)?S|(?:JVM|CATALINA|MAVEN|GRADLE)_OPTS',
+    'DOTNET_(?:STARTUP_HOOKS|ADDITIONAL_DEPS|ROOT)|CORECLR_.*|ERL_(?:[AZ]?FLAGS|LIBS)|GODEBUG',
+    // Trust and routing
+    'OPENSSL_.*|SSL_CERT_(?:FILE|DIR)|SSLKEYLOGFILE|(?:CURL|REQUESTS)_CA_BUNDLE|KRB5_CONFIG|(?:HTTPS?|ALL|NO)_PROXY|CORRAL_.*',
+  ].join('|')})$`,
+  'i',
+);
 
 export type Variables = Readonly<Record<string, string>>;
 

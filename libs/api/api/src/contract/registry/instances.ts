@@ -1,11 +1,21 @@
 import type { ServiceInstance } from '@corral/registry';
 import { limits } from '@corral/registry/internal';
-import { ChoiceField, FlagField, FromWord, TextField } from '../input/fields.js';
+import {
+  allOf,
+  ChoiceField,
+  FlagField,
+  FromCommas,
+  FromWord,
+  mapOfPairs,
+  MustBe,
+  TextField,
+  TextsField,
+} from '../input/fields.js';
+import { Converted } from '../input/input-fields.js';
 import { LongPollQuery } from '../input/long-poll.js';
 import type { CachedRead, Feature, Operation, Stream } from '../operation.js';
 import { theService } from '../subject.js';
-import { MetadataParameter, TagsParameter } from './filter-fields.js';
-import { CallerReportDto, INSTANCE_NAME } from './inputs.js';
+import { CallerReportDto, INSTANCE_NAME, TagsField } from './inputs.js';
 import { type InstanceRef, REGISTRY_SERVICE, SERVICE_PATH, type ServiceRef } from './registry.js';
 import type { InstanceChanges, InstanceList } from './responses.js';
 
@@ -95,3 +105,34 @@ export const INSTANCES: Feature<InstanceOperations> = {
     },
   },
 };
+
+// The fields by which requests select instances.
+
+/** Declares the query parameter `tags=a,b`. */
+export function TagsParameter(): PropertyDecorator {
+  return allOf(FromCommas(), TagsField('Only instances with all of these tags, separated by commas'));
+}
+
+/**
+ * Declares the query parameter `metadata=key:value`. A value may contain commas, so several entries are given by repeating the parameter.
+ */
+export function MetadataParameter(): PropertyDecorator {
+  const { metadataEntriesMax: max, metadataKeyLengthMax, metadataValueLengthMax } = limits;
+  const description = 'Only instances with this metadata entry, as key:value; repeat it for several';
+  const entry = new RegExp(`^[^:]{1,${metadataKeyLengthMax}}:.{0,${metadataValueLengthMax}}$`, 'su');
+  return allOf(
+    Converted({ fromText: (value) => (typeof value === 'string' ? [value] : value), fromValid: mapOfPairs }),
+    TextsField({
+      description,
+      example: ['team:shop'],
+      optional: true,
+      max,
+      lengthMax: metadataKeyLengthMax + 1 + metadataValueLengthMax,
+    }),
+    MustBe((entries) => (entries as string[]).every((text) => entry.test(text)), 'must be key:value'),
+    MustBe((entries) => {
+      const texts = entries as string[];
+      return Object.keys(mapOfPairs(texts)).length === texts.length;
+    }, 'must name each key once'),
+  );
+}

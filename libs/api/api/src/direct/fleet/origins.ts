@@ -2,6 +2,7 @@ import { type Client, NoAuthError } from '@corral/client';
 import { noneIfMissing, Survey } from '@corral/client/internal';
 import { layoutOf } from '@corral/failover/internal';
 import { formatSessionId } from '@corral/primitives';
+import { EventLog } from '@corral/recipes/internal';
 import type { ServiceInstance } from '@corral/registry';
 import { decodeLeaseRecord, hostIn, type Layout, LOCAL_NAMES, type Located } from '@corral/registry/internal';
 import { Layout as ShardLayout } from '@corral/sharding/internal';
@@ -111,4 +112,28 @@ function mapAll<T, U>(items: readonly T[], map: (item: T) => Promise<U> | U): Pr
 function unlessDenied(error: unknown): undefined {
   if (error instanceof NoAuthError) return undefined;
   throw error;
+}
+
+const PAGES_MAX = 10;
+
+/**
+ * Returns the addresses that the host's instances have had lately. It returns `undefined` if the timeline does not know the host, whose
+ * name may then be mistyped.
+ */
+export async function formerAddressesOf(client: Client, host: string, call: Call): Promise<string[] | undefined> {
+  const log = new EventLog(client);
+  // Events of evacuations are left out, because even a refused evacuation has one, which does not prove that the host exists.
+  const query = { host, order: 'newest', kinds: ['instance', 'failover', 'shards', 'server'] } as const;
+  try {
+    for (let count = 0, cursor: number | undefined; count < PAGES_MAX; count += 1) {
+      const page = await log.page({ ...query, cursor }, call);
+      const events = page.events.filter(({ kind }) => kind !== 'timeline.gap');
+      if (events.length > 0) return events.flatMap(({ address }) => address ?? []);
+      if (!page.hasMore) break;
+      cursor = page.cursor;
+    }
+  } catch (error) {
+    if (!(error instanceof NoAuthError)) throw error;
+  }
+  return undefined;
 }

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { findCostlyPattern } from './pattern-cost.js';
+import { findCostlyPattern } from './pattern-check.js';
 
 const placed = (pattern: string): { path: string; pattern: string } => ({ path: '/p', pattern });
 

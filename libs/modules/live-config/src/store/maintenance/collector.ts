@@ -4,10 +4,9 @@ import { readSupplies } from '../../plan/supplies.js';
 import type { CurrentRelease } from '../../records/current-release.js';
 import { releaseOfName } from '../../records/paths.js';
 import type { Scope } from '../../values/names.js';
-import { type ConfigClient, withSignal } from '../../znodes/client-port.js';
+import { childrenOf, type ConfigClient, withSignal } from '../../znodes/client-port.js';
 import { pruneDeclarations } from '../../znodes/declaration-store.js';
 import { pruneEndings } from '../../znodes/endings.js';
-import { childrenOf } from '../../znodes/ensure-znodes.js';
 import { partPath, type ScopeReader } from '../../znodes/scope-reader.js';
 import { isRace } from '../publishing/release-writer.js';
 

@@ -16,10 +16,9 @@ import {
 } from '../../records/record.js';
 import { IntegrityError } from '../../values/errors.js';
 import { describeScope, type Scope } from '../../values/names.js';
-import { type ConfigClient, withSignal } from '../../znodes/client-port.js';
+import { type ConfigClient, ensureScope, withSignal } from '../../znodes/client-port.js';
 import { writeContents } from '../../znodes/content-writer.js';
 import { currentReleaseWrites } from '../../znodes/current-release-recovery.js';
-import { ensureScope } from '../../znodes/ensure-znodes.js';
 import type { CurrentZnode, ScopeReader } from '../../znodes/scope-reader.js';
 import { isRace } from '../publishing/release-writer.js';
 import { ScopeIndex } from './scope-index.js';

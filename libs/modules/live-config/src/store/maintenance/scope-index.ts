@@ -1,8 +1,7 @@
 import { type MultiOperation, ops } from '@corral/client';
 import { indexEntryOf, scopeOfIndexEntry } from '../../records/paths.js';
 import type { Scope } from '../../values/names.js';
-import { type ConfigClient, withSignal } from '../../znodes/client-port.js';
-import { childrenOf, ensureZnode } from '../../znodes/ensure-znodes.js';
+import { childrenOf, type ConfigClient, ensureZnode, withSignal } from '../../znodes/client-port.js';
 
 /**
  * An index of scopes: a child of one znode for each. What counts is in the currentReleases, so a mark may be missing or left over. Therefore no write

@@ -11,12 +11,12 @@
  */
 import { createHmac } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { checkIsMeant } from '../../plan/mistyped-scope.js';
 import { type NamespacePolicy, rolloutUnder } from '../../plan/policy.js';
 import type { ScopeContent } from '../../plan/release-check.js';
 import { compareScope, type Comparison, noDifference } from '../../plan/scope-comparison.js';
 import { planStaging } from '../../plan/staging.js';
-import { findStrayKeys, type Levels, type StrayKeys } from '../../plan/stray-values.js';
 import { failureInWords } from '../../plan/supplies.js';
 import type { DesiredScope, NamespacePlan, PlanOptions, PlanRequest, ScopePlan } from '../../plan/types.js';
 import type { Ack } from '../../records/ack.js';
@@ -25,10 +25,13 @@ import type { ReleaseRecord } from '../../records/record.js';
 import { checkRolloutSpec } from '../../records/rollout-spec.js';
 import { type Fleet, groupsOf } from '../../rollout/groups.js';
 import { budgetOf } from '../../values/background/run-in-background.js';
+import { type LevelDocument, mergeLevels } from '../../values/effective.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { InvalidInputError, LiveConfigError } from '../../values/errors.js';
 import { DeclaredKeys } from '../../values/keys/declared-keys.js';
+import { type FlatKeys, flatKeysOf } from '../../values/keys/key-names.js';
 import { checkScope, describeScope, documentId, type Scope } from '../../values/names.js';
+import { knownProfileSets } from '../../values/validation/validate.js';
 import { readAudience } from '../../znodes/read-audience.js';
 import type { StoreParts } from '../store-parts.js';
 
@@ -317,4 +320,36 @@ async function inTurns<T, Result>(
     results.push(await work(item));
   }
   return results;
+}
+
+/** The documents of a scope before and after a plan. */
+type Levels = readonly [before: readonly LevelDocument[], after: readonly LevelDocument[]];
+
+interface StrayKeys {
+  /** The application's keys that have neither their old value nor their new one if the defaults go first. */
+  readonly keys: readonly string[];
+  /** Whether the other order has no such key, and lacks no new default that the application's own change may need. */
+  readonly canGoFirst: boolean;
+}
+
+/**
+ * An application runs on half of a change between its own release and that of its defaults. It then lacks a key that has left the defaults
+ * and has not reached the application yet, for example, or gets a new default that it is about to override.
+ */
+function findStrayKeys(defaults: Levels, own: Levels, profilesInUse: readonly (readonly string[])[]): StrayKeys {
+  const found = [[], ...knownProfileSets([...defaults, ...own].flat(), profilesInUse)].map((profiles) => {
+    const keysOf = (...levels: Levels): FlatKeys => flatKeysOf(mergeLevels(levels, profiles).values);
+    const [before, after] = [keysOf(defaults[0], own[0]), keysOf(defaults[1], own[1])];
+    const strayIn = (half: FlatKeys): string[] =>
+      [...before.keys(), ...half.keys()].filter((key) =>
+        [before, after].every((end) => !isDeepStrictEqual(end.get(key), half.get(key))),
+      );
+    const ownFirst = keysOf(defaults[0], own[1]);
+    const canGoFirst = strayIn(ownFirst).length === 0 && [...after.keys()].every((key) => ownFirst.has(key));
+    return { keys: strayIn(keysOf(defaults[1], own[0])), canGoFirst };
+  });
+  return {
+    keys: [...new Set(found.flatMap(({ keys }) => keys))],
+    canGoFirst: found.every(({ canGoFirst }) => canGoFirst),
+  };
 }

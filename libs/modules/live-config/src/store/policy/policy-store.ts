@@ -1,10 +1,9 @@
 import type { Znode } from '@corral/client';
 import { decodeRecord, encodeRecord, newerRecordError } from '@corral/primitives';
 import { checkPolicy, type NamespacePolicy, NO_POLICY } from '../../plan/policy.js';
-import { decodeStages } from '../../records/stored-stages.js';
+import { decodeStages } from '../../records/rollout-spec.js';
 import { IntegrityError, LiveConfigError } from '../../values/errors.js';
-import { type ConfigClient, withSignal } from '../../znodes/client-port.js';
-import { createIfAbsent, ensureZnode } from '../../znodes/ensure-znodes.js';
+import { type ConfigClient, createIfAbsent, ensureZnode, withSignal } from '../../znodes/client-port.js';
 
 /** `emergencyRequiresAdmin`, `environmentKeys` and `watchMs` are stored in these znodes below the policy. */
 const [EMERGENCY_MARK, ENVIRONMENT_KEYS, WATCH] = ['emergency-requires-admin', 'environment-keys', 'watch'];

@@ -4,10 +4,11 @@ import { decodeRecord, encodeRecord } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
 import type { Draft } from '../../plan/draft.js';
 import type { RolloutChoice } from '../../plan/policy.js';
-import { type ContentRef, sha256 } from '../../records/content.js';
-import type { ReleaseRecord } from '../../records/record.js';
+import { type ContentRef, decodeContent, sha256 } from '../../records/content.js';
+import { rewriteSecrets, tokensInBackground } from '../../records/offload.js';
+import type { DocumentEntry, ReleaseRecord } from '../../records/record.js';
 import { judgingOf } from '../../records/release-watch.js';
-import { decodeStages } from '../../records/stored-stages.js';
+import { decodeStages } from '../../records/rollout-spec.js';
 import type { DocumentChangeInfo, DocumentKeyName, ReleaseSource } from '../../records/types.js';
 import { BoundedCache } from '../../values/background/bounded-cache.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
@@ -15,16 +16,15 @@ import {
   ApprovalRequiredError,
   ForbiddenError,
   IntegrityError,
+  LiveConfigError,
   NotFoundError,
   TooLargeError,
 } from '../../values/errors.js';
 import { limits } from '../../values/limits.js';
-import { describeScope, type Scope } from '../../values/names.js';
-import { type ConfigClient, hasCode, withSignal } from '../../znodes/client-port.js';
-import { childrenOf, ensureZnode } from '../../znodes/ensure-znodes.js';
+import { describeScope, documentId, type Scope } from '../../values/names.js';
+import { childrenOf, type ConfigClient, ensureZnode, hasCode, withSignal } from '../../znodes/client-port.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import { unlessRace } from '../publishing/release-writer.js';
-import { meaningOf } from './change-meaning.js';
 import { identitiesOf, type OnBehalfOf } from './identity.js';
 import { areUntouched, proposedKeys } from './rebase.js';
 
@@ -255,4 +255,39 @@ export class ProposalStore {
 function encodeChange({ draft, ...others }: ProposedChange): Buffer {
   const contents = draft?.contents.map(({ bytes, ref }) => ({ ref, base64: bytes.toString('base64') }));
   return Buffer.from(encodeRecord({ ...others, draft: draft && { ...draft, contents } }));
+}
+
+/**
+ * What subscribers would get from a draft, for comparing it with another. Its bytes do not tell, because each encryption of a secret
+ * differs. The result depends on decrypted values, so it must not be stored or shown.
+ */
+async function meaningOf(draft: Draft, scope: Scope, keys: KeyRing | undefined): Promise<unknown> {
+  const documents: unknown[] = [];
+  for (const entry of draft.documents) {
+    documents.push([documentId(entry), entry.format, entry.encrypted, await contentOf(entry, draft, scope, keys)]);
+  }
+  const schemas = Object.entries(draft.schemas).map(([name, { hash }]) => [name, hash]);
+  return { documents, schemas: Object.fromEntries(schemas) as unknown, rollbackOf: draft.rollbackOf };
+}
+
+async function contentOf(
+  entry: DocumentEntry,
+  { contents }: Draft,
+  scope: Scope,
+  keys: KeyRing | undefined,
+): Promise<unknown> {
+  const { hash } = entry.content;
+  const written = contents.find(({ ref }) => ref.hash === hash);
+  if (written === undefined || keys === undefined) return hash;
+  try {
+    const stored = { ...entry, content: decodeContent(written.ref, written.bytes, documentId(entry)) };
+    const { content } = await rewriteSecrets('decrypt', stored, scope, keys);
+    // The same value is another change once it is marked as a secret.
+    const secrets = entry.encrypted ? [] : [...(await tokensInBackground(stored, scope)).keys()];
+    return [sha256(Buffer.from(content)), secrets];
+  } catch (error) {
+    // Its key may have been retired.
+    if (error instanceof LiveConfigError) return hash;
+    throw error;
+  }
 }

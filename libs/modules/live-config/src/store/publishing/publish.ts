@@ -1,10 +1,10 @@
 import type { OptionNames } from '@corral/primitives';
 import type { ConfigStoreOptions, PublishOptions, ReleaseRequest, ReleaseResult } from '../../records/types.js';
+import { checkOptionNames } from '../../values/check-value.js';
 import type { SourceFormat } from '../../values/documents.js';
 import { InvalidInputError } from '../../values/errors.js';
 import { asValues } from '../../values/formats/scalars.js';
 import { type Scope, typeName } from '../../values/names.js';
-import { checkOptionNames } from '../../values/option-names.js';
 import { checkTree, type ConfigTree, isTree } from '../../values/tree.js';
 import type { ConfigClient } from '../../znodes/client-port.js';
 import { ConfigStore } from '../config-store.js';

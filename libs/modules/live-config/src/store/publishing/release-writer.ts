@@ -27,10 +27,17 @@ import {
 } from '../../values/errors.js';
 import { limits } from '../../values/limits.js';
 import { describeScope, documentId, type Scope } from '../../values/names.js';
-import { type ConfigClient, hasCode, isConnectionLost, unlessDenied, withSignal } from '../../znodes/client-port.js';
+import {
+  type ConfigClient,
+  ensureScope,
+  ensureZnode,
+  hasCode,
+  isConnectionLost,
+  unlessDenied,
+  withSignal,
+} from '../../znodes/client-port.js';
 import { prepareContents } from '../../znodes/content-writer.js';
 import { currentReleaseWrites } from '../../znodes/current-release-recovery.js';
-import { ensureScope, ensureZnode } from '../../znodes/ensure-znodes.js';
 import type { CurrentZnode, ScopeReader } from '../../znodes/scope-reader.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
 import { rememberSecrets } from './remember-secrets.js';

@@ -3,14 +3,14 @@ import { warnOfOtherHalves } from '../../plan/application-warnings.js';
 import type { Draft, DraftBuilder } from '../../plan/draft.js';
 import { checkRestoredKeys, keepRestoredSecrets } from '../../plan/keep-secrets.js';
 import { KeyReader } from '../../plan/key-reader.js';
-import { undoneEmergencies } from '../../plan/overwritten.js';
 import { repeatRelease } from '../../plan/release-builders.js';
 import { CONTROLLER } from '../../plan/supplies.js';
 import type { ReleaseRecord } from '../../records/record.js';
 import type { OutsideEdit, RollbackOptions } from '../../records/types.js';
 import { ForbiddenError, InvalidInputError, NotFoundError, ValidationError } from '../../values/errors.js';
+import type { FlatKeys } from '../../values/keys/key-names.js';
 import { checkText, describeScope, documentId, type Scope } from '../../values/names.js';
-import { previousRelease, withdrawalsSince } from '../../znodes/withdrawals.js';
+import { previousRelease, releasesBackwards, withdrawalsSince } from '../../znodes/withdrawals.js';
 import { checkRelease } from '../reading/release-history.js';
 import { checkRollbackOptions } from '../store-options.js';
 import type { Intent } from './publisher.js';
@@ -138,3 +138,40 @@ async function releaseAgain<Result>(
 
 const describeUndone = ({ author, comment, keys = [], release }: OutsideEdit): string =>
   `this undoes the emergency in release ${release} by ${author} (${comment}), which has set ${keys.join(', ')}`;
+
+// Finds the emergencies that a rollback would undo.
+
+const EDITS_MAX = 20;
+const NAMES_MAX = 10;
+
+interface Change {
+  readonly base: number;
+  /** Returns the keys that a document has after the change. */
+  readonly keysAfter: (id: string) => Promise<FlatKeys>;
+}
+
+/** Returns the emergencies after `target` that a rollback to it undoes. */
+async function undoneEmergencies(
+  { base, keysAfter }: Change,
+  target: number,
+  history: KeyReader,
+): Promise<OutsideEdit[]> {
+  const { reader, scope, signal } = history.context;
+  const edits: OutsideEdit[] = [];
+  let count = 0;
+  for await (const { record, withdrawal } of releasesBackwards(reader, scope, signal)) {
+    if (withdrawal !== undefined) continue;
+    if (record.release <= target || (record.emergency === true && (count += 1) > EDITS_MAX)) break;
+    if (record.emergency !== true) continue;
+    const { author, comment, release } = record;
+    const keys = new Set<string>();
+    for (const { document, name } of await history.changedBy(record)) {
+      const after = (await keysAfter(document)).get(name);
+      const others = [await history.keysIn(base, document), await history.keysIn(release, document)];
+      if (others.every((each) => !isDeepStrictEqual(each?.get(name), after))) keys.add(name || document);
+    }
+    const more = keys.size > NAMES_MAX ? [`${keys.size - NAMES_MAX} more`] : [];
+    if (keys.size > 0) edits.push({ release, author, comment, keys: [...[...keys].slice(0, NAMES_MAX), ...more] });
+  }
+  return edits;
+}

@@ -2,8 +2,8 @@ import type { Ack } from '../../records/ack.js';
 import { needsRestart } from '../../records/needs-restart.js';
 import type { AcknowledgementReport, SubscriberInfo } from '../../records/types.js';
 import { deliveredInWords, listed } from '../../rollout/rollout-evidence.js';
-import { isKeyMissingText } from '../../values/encryption/key-missing.js';
-import { unreadInWords } from '../../values/keys/describe.js';
+import { isKeyMissingText } from '../../values/encryption/encrypted-value.js';
+import { unreadInWords } from '../../values/keys/declared-keys.js';
 import { describeScope, type Scope } from '../../values/names.js';
 import type { Withdrawals } from '../../znodes/withdrawals.js';
 

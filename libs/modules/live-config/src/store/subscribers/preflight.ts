@@ -8,9 +8,8 @@ import { decodePreflightRequest, encodePreflightRequest } from '../../records/pr
 import { listed } from '../../rollout/rollout-evidence.js';
 import type { DocumentChange } from '../../values/documents.js';
 import type { Scope } from '../../values/names.js';
-import { type ConfigClient, hasCode, isConnectionLost, withSignal } from '../../znodes/client-port.js';
+import { type ConfigClient, ensureScope, hasCode, isConnectionLost, withSignal } from '../../znodes/client-port.js';
 import { writeContents } from '../../znodes/content-writer.js';
-import { ensureScope } from '../../znodes/ensure-znodes.js';
 import { readAcks } from '../../znodes/read-acks.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import type { Subscribers } from './subscribers.js';

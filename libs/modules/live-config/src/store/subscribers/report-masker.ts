@@ -7,8 +7,7 @@ import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { hiddenTexts, maskSecrets } from '../../values/encryption/mask-secrets.js';
 import { IntegrityError, KeyMissingError } from '../../values/errors.js';
 import { describeScope, type Scope } from '../../values/names.js';
-import { clearDocument, decryptAhead, levelDocument, storedDocument } from '../../znodes/levels.js';
-import { maskedLevel } from '../../znodes/masked-level.js';
+import { clearDocument, decryptAhead, levelDocument, maskedLevel, storedDocument } from '../../znodes/levels.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 
 const CACHE_BYTES_MAX = 4 * 1024 * 1024;

@@ -5,24 +5,23 @@ import { KeyReader } from '../../plan/key-reader.js';
 import { WHOLE_DOCUMENT } from '../../plan/restore-keys.js';
 import { type Ack, withoutDetails } from '../../records/ack.js';
 import { type CurrentRelease, releaseFor } from '../../records/current-release.js';
-import { type Ending, endingNameOf } from '../../records/ending.js';
+import { type Ending, endingNameOf, isAbrupt } from '../../records/ending.js';
 import { applicationOfAck, isApplicationNode, partsOfAckName } from '../../records/paths.js';
 import type { AcknowledgementReport, EndedSubscriber, PublishWait, SubscriberInfo } from '../../records/types.js';
 import type { Fleet } from '../../rollout/groups.js';
+import { listed } from '../../rollout/rollout-evidence.js';
+import { checkOptionNames } from '../../values/check-value.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { InvalidInputError, NotFoundError } from '../../values/errors.js';
 import { DeclaredKeys } from '../../values/keys/declared-keys.js';
 import { describeScope, type Scope } from '../../values/names.js';
-import { checkOptionNames } from '../../values/option-names.js';
-import { type ConfigClient, hasCode, withSignal } from '../../znodes/client-port.js';
+import { childrenOf, type ConfigClient, hasCode, withSignal } from '../../znodes/client-port.js';
 import { readDeclaredKeys } from '../../znodes/declaration-store.js';
 import { ENDINGS_RETAINED, takeCensus, writeEnding } from '../../znodes/endings.js';
-import { childrenOf } from '../../znodes/ensure-znodes.js';
 import { readAcks } from '../../znodes/read-acks.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import { type Withdrawals, withdrawalsSince } from '../../znodes/withdrawals.js';
-import { releaseOf, reportOf, withdrawnReport, withUnreadKeys } from './acknowledgement.js';
-import { lostInDoubt, lostOn, WAIT_SHARE, withLosses } from './losses.js';
+import { NAMES_MAX, releaseOf, reportOf, withdrawnReport, withUnreadKeys } from './acknowledgement.js';
 import { ReportMasker } from './report-masker.js';
 
 /** The pause between two polls of a wait is short, because most subscribers answer within a few tenths of a second. */
@@ -284,4 +283,54 @@ export function checkWait(wait: PublishWait): CheckedWait {
   if (!(timeoutMs >= 0)) throw new InvalidInputError('wait.timeoutMs', 'must be a number of milliseconds, 0 or more');
   // The timeout is converted, because a string from an environment variable would be appended to the time instead of added to it.
   return { share, timeoutMs: Number(timeoutMs), ...(confirmed === true && { confirmed }) };
+}
+
+// The rules by which every wait judges a release. Lost subscribers count too, because the survivors alone would make a release look best
+// when it has killed the rest.
+
+export const WAIT_SHARE = 0.95;
+
+/** The subscribers that are known to have ended abruptly after they had got the release. */
+function lostOn(scope: Scope, release: number, ended: readonly EndedSubscriber[]): EndedSubscriber[] {
+  return ended.filter((one) => isAbrupt(one) && one.given !== undefined && releaseOf(scope, one.given) === release);
+}
+
+/**
+ * The subscribers that a wait has seen, and that have since ended abruptly without a record of what they had been given. A process
+ * with a session cannot leave one when it crashes, and the release may be what has crashed it.
+ */
+export function lostInDoubt(
+  seenIncarnations: ReadonlySet<string | undefined>,
+  ended: readonly EndedSubscriber[],
+): EndedSubscriber[] {
+  return ended.filter((one) => isAbrupt(one) && one.given === undefined && seenIncarnations.has(one.incarnation));
+}
+
+/** Adds lost subscribers to a report, and judges it again. */
+export function withLosses(
+  report: AcknowledgementReport,
+  ended: readonly EndedSubscriber[],
+  wait: Omit<PublishWait, 'timeoutMs'>,
+): AcknowledgementReport {
+  const names = ended.map(({ instanceId }) => instanceId);
+  const losses = names.length > 0 && {
+    summary: `${report.summary}; ${listed(names)} ended abruptly`,
+    lost: [...(report.lost ?? []), ...names].slice(0, NAMES_MAX),
+    lostCount: (report.lostCount ?? 0) + names.length,
+  };
+  const next = { ...report, ...losses };
+  return { ...next, reached: isReached(next, wait) };
+}
+
+/** Whether enough subscribers run the release, and none has rejected it. The report of a withdrawn release counts no subscriber, and is not reached. */
+export function isReached(
+  report: AcknowledgementReport,
+  { confirmed, share = WAIT_SHARE }: Omit<PublishWait, 'timeoutMs'>,
+): boolean {
+  const { acknowledged, delivered = 0, lostCount = 0, reached, subscribers, superseded = 0 } = report;
+  // A confirmed wait leaves out subscribers on later releases, because the report has no evidence of a reload for them.
+  const count = confirmed === true ? acknowledged - delivered : acknowledged + superseded;
+  return subscribers + lostCount === 0
+    ? reached
+    : report.failedCount === 0 && count >= share * (subscribers + lostCount);
 }

@@ -3,8 +3,7 @@ import type { Ack } from '../../records/ack.js';
 import { isSame, type ReleaseNumbers } from '../../records/acknowledgement.js';
 import { needsRestart } from '../../records/needs-restart.js';
 import { ackName, partsOfAckName } from '../../records/paths.js';
-import { type ConfigClient, hasCode, withSignal } from '../../znodes/client-port.js';
-import { childrenOf } from '../../znodes/ensure-znodes.js';
+import { childrenOf, type ConfigClient, hasCode, withSignal } from '../../znodes/client-port.js';
 import { readAcks } from '../../znodes/read-acks.js';
 
 /**

@@ -1,7 +1,9 @@
 import { messageOf } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
 import type { ReleaseNumbers } from '../../records/acknowledgement.js';
+import type { Level } from '../../rollout/trials.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
+import { limits } from '../../values/limits.js';
 import type { ProfiledScope } from '../../values/names.js';
 import { isConnectionLost } from '../../znodes/client-port.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
@@ -15,7 +17,6 @@ import {
   withSecretsAhead,
 } from '../snapshots/snapshot.js';
 import type { ConfigSnapshot, SnapshotSource, SubscriptionFailure } from '../types.js';
-import { earlierReleases } from './earlier-releases.js';
 import type { Objection, Peers } from './peers.js';
 import { type CurrentReleases, knownState, loadState, type Releases } from './release-loader.js';
 
@@ -200,4 +201,40 @@ export class ReleaseChooser {
 /** Returns the numbers of a pair of releases, with 0 for a level that has none. */
 export function numbersOf({ own, defaults }: Releases): Omit<SubscriptionFailure, 'error'> {
   return { release: own?.release ?? 0, defaultsRelease: defaults?.release ?? 0 };
+}
+
+/**
+ * What was in force before these releases, newest first. Each step takes back a candidate, or else the younger of the two releases, to the
+ * one that it was made from or rolled back to, which skips withdrawn releases. The application's first release is the last one: before it,
+ * a program would start with nothing but defaults.
+ */
+export async function* earlierReleases(
+  reader: ScopeReader,
+  { namespace, application }: ProfiledScope,
+  current: CurrentReleases,
+  newest: Releases,
+  signal: AbortSignal,
+): AsyncGenerator<Releases, void, void> {
+  const scopes = { defaults: { namespace }, own: { namespace, application } };
+  let releases = newest;
+  for (let step = 0; step < limits.earlierReleasesMax; step += 1) {
+    const ageOf = async (level: Level): Promise<{ isCandidate: boolean; zxid: number }> => {
+      const release = releases[level]?.release ?? 0;
+      const isCandidate = release === current[level].rollout?.candidate.release;
+      return { isCandidate, zxid: await reader.zxidOf(scopes[level], release, signal) };
+    };
+    const [defaults, own] = await Promise.all([ageOf('defaults'), ageOf('own')]);
+    const isOwnYounger = own.isCandidate === defaults.isCandidate ? own.zxid >= defaults.zxid : own.isCandidate;
+    const younger = isOwnYounger ? 'own' : 'defaults';
+    const { parent: replaced, rollbackOf } = await reader.record(scopes[younger], releases[younger], {}, signal);
+    // A rollback that is still a candidate has undone nothing yet.
+    const parent = (isOwnYounger ? own : defaults).isCandidate ? replaced : (rollbackOf ?? replaced);
+    const isFirst = parent === 0 && (isOwnYounger || releases.own === undefined);
+    if (isFirst) return;
+    const ref = await reader.refOf(scopes[younger], parent, signal);
+    const isOverRetention = parent > 0 && ref === undefined;
+    if (isOverRetention) return;
+    releases = { ...releases, [younger]: ref };
+    yield releases;
+  }
 }

@@ -31,8 +31,7 @@ import type { Origin, SubscriberState } from '../snapshots/snapshot.js';
 import type { SubscriptionSettings } from '../subscription-settings.js';
 import type { ConfigSnapshot, SubscriptionView } from '../types.js';
 import { CatchUp } from './catch-up.js';
-import { DamageTracker } from './damage-tracker.js';
-import { watchRenewed } from './renewed-watch.js';
+import { DamageTracker, watchRenewed } from './damage-tracker.js';
 
 const RETRY_MS_MIN = 500;
 const RETRY_MS_MAX = 30_000;

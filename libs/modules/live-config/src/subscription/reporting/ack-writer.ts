@@ -4,8 +4,7 @@ import { Backoff, jitteredMs, type Logger } from '@corral/primitives';
 import type { HostClock } from '@corral/timing';
 import { type AckData, decodeAck, encodeAck } from '../../records/ack.js';
 import { namesakeRecord } from '../../records/paths.js';
-import { type ConfigClient, hasCode, withSignal } from '../../znodes/client-port.js';
-import { ensureZnode } from '../../znodes/ensure-znodes.js';
+import { type ConfigClient, ensureZnode, hasCode, withSignal } from '../../znodes/client-port.js';
 import type { OwnEnding } from './own-ending.js';
 
 const RETRY_LIMITS = { minMs: 500, maxMs: 30_000 };

@@ -3,8 +3,7 @@ import { decryptBytes, encryptBytes } from '../../values/encryption/encrypted-va
 import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { IntegrityError, KeyMissingError } from '../../values/errors.js';
 import type { ProfiledScope } from '../../values/names.js';
-import type { EffectiveState } from './effective-snapshot.js';
-import type { SubscriberState } from './snapshot.js';
+import type { EffectiveState, SubscriberState } from './snapshot.js';
 
 /*
  * A local copy is a line that says what follows and how to check it, and the state as JSON:

@@ -1,12 +1,11 @@
-import type { StoredDocument } from '../../values/documents.js';
+import type { ConfigDocument, EffectiveConfig, StoredDocument } from '../../values/documents.js';
 import { type LevelDocument, type MergedConfig, mergeLevels } from '../../values/effective.js';
 import { keyIdOf } from '../../values/encryption/encrypted-value.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { valueAt } from '../../values/look-up.js';
 import type { ProfiledScope, Scope } from '../../values/names.js';
 import type { ConfigValue } from '../../values/tree.js';
-import { clearDocument, decryptAhead, levelsOf } from '../../znodes/levels.js';
-import { maskedLevel } from '../../znodes/masked-level.js';
+import { clearDocument, decryptAhead, levelsOf, maskedLevel } from '../../znodes/levels.js';
 import type { ConfigSnapshot, SnapshotSource } from '../types.js';
 
 /** What of one scope a subscriber holds: a release's number and its documents, as they are stored. */
@@ -105,4 +104,26 @@ function mergeState(
   const merged = mergeLevels([defaults, own], profiles);
   if (isShared) plain.set(state, merged);
   return merged;
+}
+
+/** A configuration as a platform sends it: merged, with its secrets decrypted. */
+export interface EffectiveState extends Omit<EffectiveConfig, 'documents'> {
+  readonly documents: readonly ConfigDocument[];
+}
+
+/**
+ * Builds a snapshot from a platform's state. `isCandidate` is always false, because a platform does not say whether a release is a
+ * candidate.
+ */
+export function effectiveSnapshot(state: EffectiveState, origin: Origin): ConfigSnapshot {
+  const { defaultsRelease, release, values } = state;
+  return {
+    ...origin,
+    release,
+    defaultsRelease,
+    isCandidate: false,
+    values,
+    documents: new Map(state.documents.map((document) => [document.name, document])),
+    get: <T extends ConfigValue>(path: string) => valueAt(values, path) as T | undefined,
+  };
 }

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { FairSlots } from './fair-slots.js';
+import { FairSlots } from './run-in-background.js';
 
 it('runs a bounded number of tasks at the same time, and all of them in the end', async () => {
   const slots = new FairSlots(2);

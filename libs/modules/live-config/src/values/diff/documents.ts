@@ -1,9 +1,8 @@
 import type { DocumentFormat } from '../documents.js';
 import { isEncrypted, MASK, maskTokens } from '../encryption/encrypted-value.js';
 import { parseContent } from '../formats/parse.js';
-import { leavesOf } from '../json-pointer.js';
 import { byId, documentId, type DocumentKey } from '../names.js';
-import type { ConfigValue } from '../tree.js';
+import { type ConfigValue, leavesOf } from '../tree.js';
 import { unifiedDiff } from './lines.js';
 
 /** One value that differs. */

@@ -6,9 +6,8 @@ import {
 } from '../encryption/encrypted-document.js';
 import { isEncrypted, MASK } from '../encryption/encrypted-value.js';
 import type { KeyRing } from '../encryption/key-ring.js';
-import { leavesOf } from '../json-pointer.js';
 import type { Scope } from '../names.js';
-import type { ConfigValue } from '../tree.js';
+import { type ConfigValue, leavesOf } from '../tree.js';
 import { diffValues, type DocumentDiff, leavesIn } from './documents.js';
 import { unifiedDiff } from './lines.js';
 

@@ -1,11 +1,10 @@
 /** Edits a properties document, in which each value has a line of its own. */
 import { parseContent, parseTexts } from '../formats/parse.js';
-import { escapePropertyKey, escapePropertyValue, propertyLines } from '../formats/properties-lines.js';
 import { propertiesOf } from '../formats/properties-view.js';
+import { escapePropertyKey, escapePropertyValue, propertyLines } from '../formats/properties.js';
 import { type ConfigTree, type ConfigValue, isTree } from '../tree.js';
-import type { EditedText } from './edited-text.js';
 import { nameOfPath, valueAtPath } from './key-path.js';
-import { copyOf, editTree, type ValueEdit } from './tree-edits.js';
+import { copyOf, type EditedText, editTree, type ValueEdit } from './tree-edits.js';
 
 /** The lines of an old list are removed unless the new one has them too. @throws RangeError */
 export function withProperties({ content, tree }: EditedText, edits: readonly ValueEdit[]): EditedText {

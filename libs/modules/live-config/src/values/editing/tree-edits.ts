@@ -79,3 +79,9 @@ export function removeAt(tree: ConfigTree, path: Path): void {
     );
   if (above.length > 0 && Object.keys(parent).length === 0) removeAt(tree, above);
 }
+
+/** The text of a document after an edit, and the values that it parses to. */
+export interface EditedText {
+  readonly content: string;
+  readonly tree: ConfigTree;
+}

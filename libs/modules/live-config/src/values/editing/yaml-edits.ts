@@ -3,10 +3,18 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ParsedNode, YAMLSeq } from 'yaml';
 import { yamlPackage } from '../formats/yaml-package.js';
 import type { ConfigValue } from '../tree.js';
-import type { EditedText } from './edited-text.js';
-import { isList, type Step, valueAtPath } from './key-path.js';
-import { valueOfJson } from './tree-edits.js';
-import { type Collection, endOfLine, endOfValue, lineStartAt, nodesOf } from './yaml-nodes.js';
+import { isList, type Path, type Step, valueAtPath } from './key-path.js';
+import { type EditedText, valueOfJson } from './tree-edits.js';
+import {
+  type Collection,
+  endOfLine,
+  endOfValue,
+  lineStartAt,
+  nodesOf,
+  outermostOf,
+  type Place,
+  placesIn,
+} from './yaml-nodes.js';
 
 /** A new value as JSON, and the value that it replaces. */
 interface Replacement {
@@ -135,3 +143,42 @@ const plainOrQuoted = (text: string): string =>
     : yamlPackage().stringify(text, { compat: 'yaml-1.1', lineWidth: 0 }).trimEnd();
 
 const endLine = (text: string): string => (text === '' || text.endsWith('\n') ? text : `${text}\n`);
+
+const startOf = (item: Place['item']): number => (yamlPackage().isPair(item) ? item.key : item).range[0];
+
+/** Proposes the text of a YAML or JSON document from which a value is cut out. The caller checks that it has the intended meaning. */
+export function withoutPair(content: string, path: Path): string | undefined {
+  const name = path.join('.');
+  const found = [...placesIn(nodesOf(content).contents)].find((place) => place.name === name);
+  if (found === undefined) return undefined;
+  const [start, end] = rangeOf(content, outermostOf(found));
+  return content.slice(0, start) + content.slice(end);
+}
+
+function rangeOf(content: string, { collection, item }: Place): [number, number] {
+  const [start, end] = [startOf(item), endOfValue(item)];
+  if (!collection.flow) return [lineStartAt(content, start), endOfLine(content, end)];
+  const items: readonly Place['item'][] = collection.items;
+  const [before, after] = [items[items.indexOf(item) - 1], items[items.indexOf(item) + 1]];
+  if (after !== undefined) return [start, startOf(after)];
+  return before === undefined ? [collection.range[0] + 1, collection.range[1] - 1] : [endOfValue(before), end];
+}
+
+/** A line at the left margin that begins no comment and no list item begins the next top-level key. */
+const NEXT_KEY = /\n(?![\s#]|-\s)/gu;
+/** A directive, a tag, an anchor or a brace for the whole document changes how each of its lines is read. */
+const WHOLE_DOCUMENT_SYNTAX = /^(?:\uFEFF|[ \t]*\{|[%!&]|---[ \t]+[^\s#])/mu;
+
+/**
+ * Returns the range of the lines of a top-level key, if no other part of the YAML document can depend on them. The caller checks that they
+ * parse to the value of that key.
+ */
+export function sectionRange({ content, tree }: EditedText, key: string): [start: number, end: number] | undefined {
+  if (!/^[\w-]+$/u.test(key) || WHOLE_DOCUMENT_SYNTAX.test(content)) return undefined;
+  const start = `\n${content}`.indexOf(`\n${key}:`);
+  if (start < 0 || Object.keys(tree).some((other) => other.startsWith(`${key}.`))) return undefined;
+  NEXT_KEY.lastIndex = start;
+  const end = (NEXT_KEY.exec(content)?.index ?? content.length - 1) + 1;
+  // Another key may refer to an anchor.
+  return content.slice(start, end).includes('&') ? undefined : [start, end];
+}

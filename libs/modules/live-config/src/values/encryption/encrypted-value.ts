@@ -1,6 +1,5 @@
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { IntegrityError, KeyMissingError } from '../errors.js';
-import { KEY_DIFFERS } from './key-missing.js';
 import type { KeyRing } from './key-ring.js';
 
 /*
@@ -68,4 +67,12 @@ export function decryptBytes(encrypted: Uint8Array, place: string, key: Uint8Arr
   } catch (cause) {
     throw new IntegrityError(place, KEY_DIFFERS, { cause });
   }
+}
+
+/** Why a value cannot be decrypted although the key ring has a key with its id. */
+const KEY_DIFFERS = 'the key differs from the one that encrypted the value, or the value was moved or changed';
+
+/** Whether the text of a rejection says that the right key is not in the key ring. Acknowledgements carry only the text. */
+export function isKeyMissingText(error: string): boolean {
+  return error.endsWith('which is not in the key ring') || error.includes(KEY_DIFFERS);
 }

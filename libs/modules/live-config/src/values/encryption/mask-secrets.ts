@@ -1,6 +1,5 @@
 /** Finds secrets in a text that quotes them whole, in part, or in a form that a filter of a template gives them. */
-import { leavesOf } from '../json-pointer.js';
-import type { ConfigValue } from '../tree.js';
+import { type ConfigValue, leavesOf } from '../tree.js';
 
 /** Shorter values are not masked. That would garble the message, and the places of the masks would reveal the value. */
 const SECRET_LENGTH_MIN = 4;

@@ -1,8 +1,8 @@
 /** Finds the values of a document by the keys under which subscribers get them, however the document spells those keys. */
 import { parseContent } from '../formats/parse.js';
 import { replaceScalars, scalarsOf, type WrittenScalar } from '../formats/rewrite.js';
-import { leavesOf } from '../json-pointer.js';
 import { documentId, KEY_TABLE } from '../names.js';
+import { leavesOf } from '../tree.js';
 import type { EncryptableDocument } from './encrypted-document.js';
 import { isEncrypted } from './encrypted-value.js';
 import { isNumericPassword, looksSecret, mayLookSecret } from './secret-names.js';

@@ -1,7 +1,6 @@
 import { ParseError, TooLargeError } from '../errors.js';
-import { pointerStep } from '../json-pointer.js';
 import { limits } from '../limits.js';
-import type { ConfigValue } from '../tree.js';
+import { type ConfigValue, pointerStep } from '../tree.js';
 import type { ScalarReading } from './scalars.js';
 
 const LITERAL = /(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)(?![\w.+-])/uy;

@@ -2,7 +2,7 @@ import { pathFault } from '@corral/model';
 import { isEncrypted } from '../encryption/encrypted-value.js';
 import { limits } from '../limits.js';
 import { type ConfigTree, type ConfigValue, isTree } from '../tree.js';
-import { escapePropertyKey, escapePropertyValue } from './properties-lines.js';
+import { escapePropertyKey, escapePropertyValue } from './properties.js';
 
 /** Property names as Spring knows them, `servers[0].port`, and their text. */
 export type Properties = ReadonlyMap<string, string>;

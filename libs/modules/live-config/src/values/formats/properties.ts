@@ -1,7 +1,7 @@
-import { TooLargeError } from '../errors.js';
+import { type PropertyLine, readPropertyLines } from '@corral/primitives';
+import { ParseError, TooLargeError } from '../errors.js';
 import { limits } from '../limits.js';
 import type { ConfigTree, ConfigValue } from '../tree.js';
-import { propertyLines } from './properties-lines.js';
 
 /** One step of a key: what is at it and what is below. */
 interface Property {
@@ -90,4 +90,26 @@ function valueOf(property: Property): ConfigValue | undefined {
     list.push(single);
   }
   return list;
+}
+
+/** Reads a `.properties` document. @throws ParseError for a `\u` without four hexadecimal digits, as Java does. */
+export function propertyLines(text: string, document: string): Generator<PropertyLine> {
+  return readPropertyLines(text, (at) => {
+    throw ParseError.at(document, text, at, '\\u must be followed by four hexadecimal digits');
+  });
+}
+
+/** Writes a value so that it reads back as it is. */
+export function escapePropertyValue(value: string): string {
+  return escape(value).replace(/^ +/u, (blanks) => '\\ '.repeat(blanks.length));
+}
+
+/** Writes a key so that it reads back as it is. */
+export function escapePropertyKey(key: string): string {
+  return escape(key).replace(/[ =:#!]/gu, '\\$&');
+}
+
+function escape(text: string): string {
+  const named: Readonly<Record<string, string>> = { '\\': '\\\\', '\t': '\\t', '\n': '\\n', '\r': '\\r', '\f': '\\f' };
+  return text.replace(/[\\\t\n\r\f]/gu, (character) => named[character]!);
 }

@@ -1,9 +1,9 @@
 import type { DocumentFormat } from '../documents.js';
 import { MASK } from '../encryption/encrypted-value.js';
-import { pointerStep } from '../json-pointer.js';
+import { pointerStep } from '../tree.js';
 import { parseJson } from './json.js';
 import { parseContent } from './parse.js';
-import { escapePropertyValue, propertyLines } from './properties-lines.js';
+import { escapePropertyValue, propertyLines } from './properties.js';
 import { asValues } from './scalars.js';
 import { yamlPackage } from './yaml-package.js';
 import { readYaml } from './yaml.js';

@@ -1,7 +1,6 @@
 /** Converts between trees and flat keys, and matches the names of keys. */
 import type { DocumentFormat } from '../documents.js';
-import { leavesOf } from '../json-pointer.js';
-import { type ConfigTree, type ConfigValue, isEqualValue, isTree } from '../tree.js';
+import { type ConfigTree, type ConfigValue, isEqualValue, isTree, leavesOf } from '../tree.js';
 
 export type FlatKeys = ReadonlyMap<string, ConfigValue>;
 

@@ -1,15 +1,14 @@
-import { isTransient, type WatchOptions } from '@corral/api';
+import { CallerProgress, isTransient, type WatchOptions } from '@corral/api';
 import type { GroupStatus } from '@corral/failover';
 import { decodeRecord, encodeRecord, messageOf } from '@corral/primitives';
 import { isServing } from '@corral/probes';
 import { FileCopy, LocalCopy, ownHostName, Reach } from '@corral/recipes/internal';
-import type { ServiceInstance } from '@corral/registry';
+import type { CallerIdentity, ServiceInstance } from '@corral/registry';
 import { keepTrying, pauseUnlessAborted } from '@corral/timing';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { RunOptions } from '../options.js';
 import type { StalenessLog } from '../staleness-log.js';
-import { TemplateProgress } from './template-progress.js';
 
 const RETRY_MS = 1000;
 /** How long a start waits for the servers before it uses the local copy. */
@@ -234,3 +233,50 @@ function nearest(instances: ListedInstance[], region: string | undefined): Liste
 const groupView = (active: GroupStatus['active']): object => ({
   active: active === undefined ? null : { id: active.id, address: active.address, token: active.token },
 });
+
+/** Which state of one service the program has loaded. A `version` is one content of the list that templates see. */
+class TemplateProgress {
+  readonly progress: CallerProgress;
+  readonly #canConfirm: boolean;
+  #version = 0;
+  #revision: string | undefined;
+  /** The instances that are not UP, each with the version since which it is so. */
+  #unusedSince = new Map<string, number>();
+  #loaded: { readonly version: number; readonly revision: string | undefined; readonly isProven: boolean } | undefined;
+
+  constructor(identity: CallerIdentity, canConfirm: boolean) {
+    this.progress = new CallerProgress('template', identity);
+    this.#canConfirm = canConfirm;
+    this.#publish();
+  }
+
+  received(revision: string, unusedIds: readonly string[], isListChanged: boolean): void {
+    if (isListChanged) this.#version += 1;
+    this.#revision = revision;
+    this.#unusedSince = new Map(unusedIds.map((id) => [id, this.#unusedSince.get(id) ?? this.#version]));
+    this.#publish();
+  }
+
+  /** Call it before the templates are rendered, and the returned function when the program has the result. */
+  rendering(): (isProven: boolean) => void {
+    const [version, revision] = [this.#version, this.#revision];
+    return (isProven) => {
+      this.#loaded = { version, revision, isProven };
+      this.#publish();
+    };
+  }
+
+  /** The rendering that began this watch has been loaded. */
+  loadedFirst(isProven: boolean): void {
+    this.#loaded ??= { version: 0, revision: undefined, isProven };
+    this.#publish();
+  }
+
+  #publish(): void {
+    if (this.#loaded?.version === this.#version) this.#loaded = { ...this.#loaded, revision: this.#revision };
+    const { isProven = true, revision, version = -1 } = this.#loaded ?? {};
+    const confirms = this.#canConfirm && isProven;
+    const released = [...this.#unusedSince].filter(([, since]) => confirms && since <= version).map(([id]) => id);
+    this.progress.set({ revision, released, confirms });
+  }
+}

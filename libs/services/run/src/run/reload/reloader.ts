@@ -4,8 +4,7 @@ import { pauseUnlessAborted } from '@corral/timing';
 import { withOutput } from '../../process/output-tail.js';
 import type { RunOptions } from '../options.js';
 import type { ErrorSources, Program } from '../program.js';
-import { witnessOf } from './witness-of.js';
-import type { Evidence, Inquiry, Witness } from './witness.js';
+import { type Evidence, type Inquiry, type Witness, witnessOf } from './witness-of.js';
 
 const POLL_MS_MIN = 10;
 const POLL_MS_MAX = 250;

@@ -1,6 +1,6 @@
-import { expect, it } from '@jest/globals';
 import type { DrainReport, InstanceDrain, ServiceInstance } from '@corral/registry';
-import { drainOutcome } from './drain-step.js';
+import { expect, it } from '@jest/globals';
+import { drainOutcome } from '../evacuation/observe.js';
 
 const POOL: DrainReport = { confirmed: 1, proxies: 0, waitingFor: [], unconfirmable: [] };
 const PROXY: DrainReport = { ...POOL, proxies: 1 };
