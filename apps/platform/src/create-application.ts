@@ -1,23 +1,24 @@
 /** The Nest application of a platform, before it listens. */
 import 'reflect-metadata';
+import { ProblemError } from '@corral/api';
+import { NestLogger } from '@corral/server-kit';
 import type { DynamicModule } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { FastifyServerOptions } from 'fastify';
+import type { Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import type { Logger } from 'pino';
 import { problemOf } from './core/errors/problem-of.js';
 import { libraryLogger } from './core/logging/log.js';
-import { NestLogger } from '@corral/server-kit';
 import type { PortTls } from './core/security/port-tls.js';
 import type { PlatformConfig } from './core/settings/load-platform-configuration.js';
-import { answerClientError } from './transport/http/client-error.js';
-import { answerPlainHttp } from './transport/http/plain-http.js';
 import { serveConsole } from './transport/http/console/serve-console.js';
 import { readJsonBodies } from './transport/http/json-body.js';
 import { serveDocs } from './transport/http/openapi/serve-docs.js';
+import { sendProblem } from './transport/http/problem.filter.js';
 import { RequestEdge } from './transport/http/request-edge.js';
 import { RouteTable } from './transport/http/route-table.js';
-import { sendProblem } from './transport/http/send-problem.js';
 import { UnreadAnswers } from './transport/http/unread-answers.js';
 import { requestIdOf } from './transport/request-id.js';
 
@@ -80,4 +81,42 @@ function createAdapter({ bodyBytesMax }: PlatformConfig, tls: PortTls | undefine
   server.decorateRequest('problem');
   readJsonBodies(server);
   return adapter;
+}
+
+/** Answers bytes that are no HTTP request, or none that Node reads, and hangs up. */
+export function answerClientError(error: Error & { readonly code?: string }, socket: Socket): void {
+  // Browsers and proxies open connections in advance, and would take an answer that waits there for that of their first request.
+  const isUnused = socket.bytesRead === 0;
+  // In the other cases the client is gone, or this would end up inside an answer under way.
+  if (isUnused || error.code === 'ECONNRESET' || !socket.writable || socket.bytesWritten > 0) {
+    socket.destroy();
+    return;
+  }
+  const problem = problemBehind(error.code);
+  const text = JSON.stringify(problem.toDocument(undefined));
+  socket.end(
+    `HTTP/1.1 ${problem.status} Bad Request\r\nContent-Type: application/problem+json; charset=utf-8\r\n` +
+      `Content-Length: ${Buffer.byteLength(text)}\r\nConnection: close\r\n\r\n${text}`,
+  );
+}
+
+function problemBehind(code: string | undefined): ProblemError {
+  switch (code) {
+    case 'HPE_HEADER_OVERFLOW':
+      return new ProblemError('malformed-request', 'the path and the headers are longer than 16 KiB together');
+    case 'ERR_HTTP_REQUEST_TIMEOUT':
+      return new ProblemError('malformed-request', 'the request did not come to its end in time');
+    default:
+      return new ProblemError('malformed-request', `this is not an HTTP request (${code ?? 'unknown'})`);
+  }
+}
+
+const TEXT = 'This port of Corral requires TLS; use https:// instead of http://\n';
+const ANSWER = `HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: ${TEXT.length}\r\nConnection: close\r\n\r\n${TEXT}`;
+
+/** Answers a client that speaks plain HTTP to a TLS port, which would otherwise get only an empty reply. */
+function answerPlainHttp({ code }: NodeJS.ErrnoException, socket: TLSSocket): void {
+  // Node.js closes the connection right after this event, and offers the plain socket only in this field.
+  const { _parent: plain } = socket as { readonly _parent?: Socket | null };
+  if (code === 'ERR_SSL_HTTP_REQUEST') plain?.on('error', () => undefined).write(ANSWER);
 }

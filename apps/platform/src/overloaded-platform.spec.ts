@@ -1,12 +1,12 @@
 /** How a started platform connects its ports and its ensemble to the limits. Each limit's own spec covers its rules. */
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { Client, credentials, status } from '@grpc/grpc-js';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { once } from 'node:events';
 import { Agent, get } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pino } from 'pino';
-import { tooManyRequests } from './core/errors/edge-problems.js';
+import { tooManyRequests } from './core/errors/problem-of.js';
 import { InitialLoad } from './core/initial-load.js';
 import { EarlyReturns } from './core/limits/early-returns.js';
 import { RequestQueue } from './core/limits/request-queue.js';

@@ -1,4 +1,7 @@
 import { formatHost, offLoop } from '@corral/client/internal';
+import { KeyRingError } from '@corral/live-config';
+import { TlsFilesError } from '@corral/net';
+import { describeSystemError, errorCodeOf } from '@corral/primitives';
 import { LeaseKeeper } from '@corral/serving';
 import type { INestApplication } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -12,6 +15,7 @@ import { ConnectionBacklog } from './core/limits/connection-backlog.js';
 import { OpenConnections } from './core/limits/open-connections.js';
 import { PlatformMetrics } from './core/metrics/platform-metrics.js';
 import { PortTls } from './core/security/port-tls.js';
+import { TokenFileError } from './core/security/token-store.js';
 import type { PlatformConfig } from './core/settings/load-platform-configuration.js';
 import { servesDns } from './core/settings/serves-dns.js';
 import { createApplication } from './create-application.js';
@@ -21,8 +25,8 @@ import { RepeatedMessages } from './features/link/repeated-messages.js';
 import { type Listeners, SOCKET_LISTENERS } from './listeners.js';
 import { PlatformModule } from './platform.module.js';
 import type { RunningDns } from './protocols/dns/start-dns.js';
-import { PlatformStartError, platformStartFailureOf } from './start-failure.js';
 import { connectGrpc } from './transport/grpc/connect-grpc.js';
+import { GrpcBindError } from './transport/grpc/grpc-transport.js';
 import { trackConnections } from './transport/http/track-connections.js';
 
 /** A request must have sent its headers and body within this time. */
@@ -210,4 +214,27 @@ function logAddresses(
   // This line is logged last, so a program that waits for it finds all ports open.
   const url = `${scheme}://${host}:${httpPort}`;
   log.info(`platform at ${url}, with its web console; its documentation at ${url}/docs`);
+}
+
+/** The platform could not start, for a reason that an operator can fix. */
+export class PlatformStartError extends Error {
+  override readonly name = 'PlatformStartError';
+}
+
+/** Turns what went wrong into a sentence for the person at the terminal; a bug comes back as it is, with its stack. */
+export function platformStartFailureOf(error: unknown, config: PlatformConfig): unknown {
+  if (!(error instanceof Error) || error instanceof PlatformStartError) return error;
+  if (error instanceof TokenFileError || error instanceof TlsFilesError || error instanceof KeyRingError) {
+    const cause = error.cause instanceof Error ? `: ${error.cause.message}` : '';
+    return new PlatformStartError(error.message + cause, { cause: error });
+  }
+  if (error.name === 'DnsBindError') return new PlatformStartError(error.message, { cause: error });
+  const fault = error instanceof GrpcBindError ? error.fault : error;
+  const sentence = describeSystemError(fault, `${config.httpAddress}:${config.httpPort}`);
+  if (sentence !== undefined) {
+    const setting = error instanceof GrpcBindError ? 'platform.grpc.port' : 'platform.http.port';
+    const remedy = errorCodeOf(fault) === 'EADDRINUSE' ? `; ${setting} sets another port` : '';
+    return new PlatformStartError(sentence + remedy, { cause: error });
+  }
+  return error instanceof GrpcBindError ? new PlatformStartError(error.message, { cause: error }) : error;
 }

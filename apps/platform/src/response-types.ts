@@ -16,7 +16,7 @@ import type * as admin from './features/admin/responses.js';
 import type { IdentityStatus } from './features/identity/identity.service.js';
 import type { InstanceEvents } from './features/registry/history/service-history.js';
 import type * as tokens from './features/tokens/responses.js';
-import type { TargetGroup } from './protocols/prometheus/target-group.js';
+import type { TargetGroup } from './protocols/prometheus/prometheus.service.js';
 
 // The types are added by module augmentation, because the transport must not import the features.
 declare module './transport/http/openapi/response.decorators.js' {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { loadPlatformConfiguration } from './core/settings/load-platform-configuration.js';
-import { platformStartFailureOf, PlatformStartError } from './start-failure.js';
+import { PlatformStartError, platformStartFailureOf } from './platform.js';
 import { GrpcBindError } from './transport/grpc/grpc-transport.js';
 
 const config = await loadPlatformConfiguration({ environment: {} });

@@ -6,6 +6,7 @@ import {
   type DynamicModule,
   Global,
   Inject,
+  Injectable,
   Module,
   type OnApplicationShutdown,
   type OnModuleDestroy,
@@ -21,7 +22,6 @@ import { Host } from './host/host.js';
 import { InitialLoad } from './initial-load.js';
 import { ConnectionBacklog } from './limits/connection-backlog.js';
 import { EarlyReturns } from './limits/early-returns.js';
-import { LoadMetrics } from './limits/load-metrics.js';
 import { OpenConnections } from './limits/open-connections.js';
 import { OpenStreams } from './limits/open-streams.js';
 import { Overload } from './limits/overload.js';
@@ -187,5 +187,19 @@ export class CoreModule implements OnModuleDestroy, OnApplicationShutdown {
     this.secrets.tokens.close();
     await this.ensemble.within(this.journal.flush(), JOURNAL_MS_MAX).catch(() => undefined);
     await this.ensemble.close();
+  }
+}
+
+/** Publishes how loaded the platform is. */
+@Injectable()
+class LoadMetrics {
+  constructor(metrics: PlatformMetrics, connections: OpenConnections, queue: RequestQueue, overload: Overload) {
+    metrics.gauge('connections_open', 'HTTP and gRPC connections of callers.', () => connections.count);
+    metrics.gauge('requests_queued', 'Requests that wait because the platform is busy.', () => queue.size);
+    metrics.counter(
+      'requests_shed_total',
+      'Requests that were rejected because the platform was overloaded.',
+      () => overload.rejectedCount,
+    );
   }
 }

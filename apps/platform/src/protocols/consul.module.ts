@@ -1,10 +1,4 @@
-import {
-  ConsulEnsemble,
-  ConsulPlatform,
-  type ConsulServer,
-  type HttpTransport,
-  loadConsulApi,
-} from '@corral/consul';
+import { ConsulEnsemble, ConsulPlatform, type ConsulServer, type HttpTransport, loadConsulApi } from '@corral/consul';
 import { type DynamicModule, Inject, Injectable, Module, type Type } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { AdmissionControl, logLevelOf } from '../core/admission/admission-control.js';
@@ -30,8 +24,8 @@ import { FailoverModule } from '../features/failover/failover.module.js';
 import { PlatformCallers } from '../features/registry/callers/platform-callers.js';
 import { RegistryModule } from '../features/registry/registry.module.js';
 import { RegistryService } from '../features/registry/registry.service.js';
-import { compressedBody, isCompressed } from '../transport/http/compressed-body.js';
 import { HttpModule } from '../transport/http/http.module.js';
+import { compressedBody, isCompressed } from '../transport/http/json-body.js';
 import { RequestEdge } from '../transport/http/request-edge.js';
 import { endInSlices, isShared } from '../transport/http/sliced-sink.js';
 import { COUNTED_BYTES_MIN, UnreadAnswers } from '../transport/http/unread-answers.js';

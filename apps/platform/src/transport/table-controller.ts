@@ -1,5 +1,8 @@
-import type { Operation } from '@corral/api/internal';
-import { Controller, Inject, type Type } from '@nestjs/common';
+import { type Feature, type Operation, operationsOf } from '@corral/api/internal';
+import { applyDecorators, Controller, Inject, SetMetadata, type Type } from '@nestjs/common';
+import { RouteConfig } from '@nestjs/platform-fastify';
+import type { Admission } from '../core/admission/admission-control.js';
+import { ApiSecurity } from '../core/openapi/api.decorators.js';
 import type { ApiService } from '../core/operations/api.service.js';
 
 /** The service of any table. */
@@ -27,4 +30,30 @@ export function tableController(serviceClass: Type, handlers: readonly Handler[]
     for (const decorator of decorators) decorator(prototype, name, descriptor);
   }
   return TableController;
+}
+
+const ADMISSION = Symbol('Admission');
+
+/** Declares which operation of a table the handler runs. A transport learns the rate class from it, before it reads the request. */
+export function Serves<Operations>(feature: Feature<Operations>, name: keyof Operations & string): MethodDecorator {
+  const operation = operationsOf(feature).find((each) => each.name === name)!;
+  return Admitted(operation.rate);
+}
+
+/** The HTTP route requires no token. */
+export function OpenToAll(): MethodDecorator {
+  return applyDecorators(Admitted('open'), ApiSecurity({}));
+}
+
+/** What `Serves` has declared for a handler. */
+export function admissionOf(handler: object): Admission | undefined {
+  return Reflect.getMetadata(ADMISSION, handler) as Admission | undefined;
+}
+
+/**
+ * Stores the admission class of a handler. It is also put into Fastify's route configuration, because limits apply before the body is read
+ * and before guards run.
+ */
+function Admitted(admission: Admission): MethodDecorator {
+  return applyDecorators(SetMetadata(ADMISSION, admission), RouteConfig({ admission }));
 }

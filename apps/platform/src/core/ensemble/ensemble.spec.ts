@@ -1,8 +1,7 @@
 import type { Client } from '@corral/client';
 import { HostClock, unlessAborted } from '@corral/timing';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { Ensemble } from './ensemble.js';
-import { UNREACHABLE } from './shared-deadlines.js';
+import { Ensemble, UNREACHABLE } from './ensemble.js';
 
 const never = new Promise<never>(() => undefined);
 

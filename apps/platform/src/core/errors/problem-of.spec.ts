@@ -1,6 +1,6 @@
 import { CallTimeoutError } from '@corral/client';
 import { expect, it } from '@jest/globals';
-import { timeoutError } from '../ensemble/shared-deadlines.js';
+import { timeoutError } from '../ensemble/ensemble.js';
 import { problemOf } from './problem-of.js';
 
 it('blames the quorum for a timeout only while there is no connection', () => {

@@ -10,9 +10,9 @@ import {
   shardingProblem,
   TRY_AGAIN,
 } from '@corral/api/internal';
-import { ClientClosedError, CallTimeoutError, SessionExpiredError } from '@corral/client';
+import { CallTimeoutError, ClientClosedError, SessionExpiredError } from '@corral/client';
 import { AuthorityUnavailableError, InvalidIdentityInputError, RotationConflictError } from '@corral/identity';
-import { UNREACHABLE, UnreachableTimeout } from '../ensemble/shared-deadlines.js';
+import { UNREACHABLE, UnreachableTimeout } from '../ensemble/ensemble.js';
 
 /** The problem behind an error. What is not known here is a bug, and its details are for the log alone. */
 export function problemOf(error: unknown): ProblemError {
@@ -90,4 +90,20 @@ function httpProblem(error: unknown): ProblemError | undefined {
 
 function unreadable(field: string, message: string, cause: Error): ProblemError {
   return new ProblemError('malformed-request', `the ${field} ${message}`, { errors: [{ field, message }], cause });
+}
+
+/** The problem of a caller that exceeds a limit; says when to come again. */
+export function tooManyRequests(reason: string, waitMs: number): ProblemError {
+  const seconds = Math.max(1, Math.ceil(waitMs / 1000));
+  return new ProblemError('too-many-requests', `${reason}; try again in ${seconds} s`, {
+    headers: { 'Retry-After': String(seconds) },
+  });
+}
+
+/** The problem of a path that leads nowhere; with those that may have been meant. */
+export function notRouted(path: string, similar: readonly string[] = []): ProblemError {
+  const hint = similar.length === 0 ? '' : `did you mean ${similar.join(' or ')}? `;
+  return new ProblemError('not-found', `there is no ${path} here; ${hint}/docs lists all paths`, {
+    members: { reason: 'no-route' },
+  });
 }

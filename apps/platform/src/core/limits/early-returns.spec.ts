@@ -1,7 +1,7 @@
 import { ProblemError } from '@corral/api';
 import { HostClock } from '@corral/timing';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { tooManyRequests } from '../errors/edge-problems.js';
+import { tooManyRequests } from '../errors/problem-of.js';
 import { EarlyReturns, type RejectedRequest } from './early-returns.js';
 
 beforeEach(() => void jest.useFakeTimers());

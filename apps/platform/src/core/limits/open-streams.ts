@@ -1,6 +1,6 @@
 import { ProblemError } from '@corral/api';
 import { type Caller, limitKeyOf, type Requester } from '@corral/serving';
-import { tooManyRequests } from '../errors/edge-problems.js';
+import { tooManyRequests } from '../errors/problem-of.js';
 import { unauthenticated } from '../security/authenticator.js';
 
 /** When a caller without a free stream should come again. */

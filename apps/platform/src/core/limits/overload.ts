@@ -1,8 +1,7 @@
 import { ProblemError } from '@corral/api';
 import type { Logger } from 'pino';
-import type { Ensemble } from '../ensemble/ensemble.js';
-import { UNREACHABLE } from '../ensemble/shared-deadlines.js';
-import { tooManyRequests } from '../errors/edge-problems.js';
+import { type Ensemble, UNREACHABLE } from '../ensemble/ensemble.js';
+import { tooManyRequests } from '../errors/problem-of.js';
 
 const WARNING_INTERVAL_MS = 10_000;
 const RETRY_SECONDS_MIN = 3;

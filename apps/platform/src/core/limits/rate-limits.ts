@@ -1,7 +1,7 @@
 import type { RateClass } from '@corral/api/internal';
 import { limitKeyOf, RateLimiter, type Requester } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
-import { tooManyRequests } from '../errors/edge-problems.js';
+import { tooManyRequests } from '../errors/problem-of.js';
 
 /** Limits the requests per second of each caller. Reads, renewals and writes are counted separately. */
 export class RateLimits {

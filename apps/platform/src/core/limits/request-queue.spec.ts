@@ -2,7 +2,7 @@ import type { RateClass } from '@corral/api/internal';
 import { ANONYMOUS } from '@corral/serving';
 import { HostClock } from '@corral/timing';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { tooManyRequests } from '../errors/edge-problems.js';
+import { tooManyRequests } from '../errors/problem-of.js';
 import { ConnectionBacklog } from './connection-backlog.js';
 import { type QueueLimits, RequestQueue } from './request-queue.js';
 

@@ -1,10 +1,9 @@
 import type { ProblemError } from '@corral/api';
 import type { RateClass } from '@corral/api/internal';
+import { Queue } from '@corral/primitives';
 import { limitKeyOf, type Requester } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import type { ConnectionBacklog } from './connection-backlog.js';
-import { FairQueue } from './fair-queue.js';
-import { WriteWindow } from './write-window.js';
 
 /**
  * One turn of the event loop starts at most this many reads, and as many writes, so that renewals, session pings and timers run in between.
@@ -178,4 +177,115 @@ interface LaneState {
 
 function emptyLane(): LaneState {
   return { waiting: new FairQueue(), bytes: 0, startsLeft: STARTS_PER_TURN, isCongested: false };
+}
+
+/** One queue for each caller, served in turn: a caller with many requests delays only its own. */
+class FairQueue<Item> {
+  /** In the order of their turns. None is empty. */
+  readonly #byCaller = new Map<string, Queue<Item>>();
+  /** The caller with the most items, as far as `push` has seen. Comparing all callers for each rejection would cost too much. */
+  #busiest = '';
+  #size = 0;
+
+  get size(): number {
+    return this.#size;
+  }
+
+  push(caller: string, item: Item): void {
+    let items = this.#byCaller.get(caller);
+    if (items === undefined) this.#byCaller.set(caller, (items = new Queue()));
+    items.push(item);
+    this.#size += 1;
+    if (items.size > (this.#byCaller.get(this.#busiest)?.size ?? 0)) this.#busiest = caller;
+  }
+
+  /** Removes an item of the caller whose turn it is. */
+  take(which: 'newest' | 'oldest'): Item | undefined {
+    for (const [caller, items] of this.#byCaller) {
+      const item = which === 'oldest' ? items.shift() : items.pop();
+      this.#size -= 1;
+      // A single caller needs no new place in the order.
+      if (items.size > 0 && this.#byCaller.size === 1) return item;
+      this.#byCaller.delete(caller);
+      if (items.size > 0) this.#byCaller.set(caller, items);
+      return item;
+    }
+    return undefined;
+  }
+
+  /** Removes the oldest item of the busiest caller. */
+  evict(): Item | undefined {
+    const items = this.#byCaller.get(this.#busiest);
+    if (items === undefined) return this.take('oldest');
+    if (items.size === 1) this.#byCaller.delete(this.#busiest);
+    this.#size -= 1;
+    return items.shift();
+  }
+
+  /** Whether any caller's oldest item matches. */
+  someOldest(matches: (item: Item) => boolean): boolean {
+    for (const items of this.#byCaller.values()) if (matches(items.first!)) return true;
+    return false;
+  }
+
+  /** Removes each caller's oldest items for as long as they match. */
+  takeWhile(matches: (item: Item) => boolean): Item[] {
+    const taken: Item[] = [];
+    for (const [caller, items] of this.#byCaller) {
+      while (items.size > 0 && matches(items.first!)) taken.push(items.shift()!);
+      if (items.size === 0) this.#byCaller.delete(caller);
+    }
+    this.#size -= taken.length;
+    return taken;
+  }
+}
+
+const SIZE_MIN = 16;
+const SIZE_INITIAL = 64;
+const SIZE_MAX = 512;
+/** A write that takes longer has waited behind others. Renewals and session pings share the connection with them. */
+const SLOW_MS = 500;
+const SHRINK_FACTOR = 0.9;
+/** A write that has not ended by then no longer counts, so that nothing can hold the window shut. */
+const COUNTED_MS_MAX = 5_000;
+
+/**
+ * How many writes may be under way. Their costs differ by a factor of a thousand, so no fixed number fits: the window grows while it is
+ * full and writes are fast, and shrinks while they are slow.
+ */
+class WriteWindow {
+  /**
+   * Oldest first. Not a map: V8 leaves entries in the tables that a map has outgrown or compacted, which would keep every request in memory
+   * until the next full collection.
+   */
+  readonly #running: { readonly write: object; readonly startedAtMs: number }[] = [];
+  #size = SIZE_INITIAL;
+
+  get runningCount(): number {
+    return this.#running.length;
+  }
+
+  hasRoom(nowMs: number): boolean {
+    if (this.#running.length < this.#size) return true;
+    for (let oldest = this.#running[0]; oldest !== undefined; oldest = this.#running[0]) {
+      if (nowMs - oldest.startedAtMs < COUNTED_MS_MAX) break;
+      this.finished(oldest.write, nowMs);
+    }
+    return this.#running.length < this.#size;
+  }
+
+  started(write: object, nowMs: number): void {
+    this.#running.push({ write, startedAtMs: nowMs });
+  }
+
+  /** Returns whether the write was still counted. */
+  finished(write: object, nowMs: number): boolean {
+    const index = this.#running.findIndex((each) => each.write === write);
+    if (index < 0) return false;
+    if (nowMs - this.#running[index]!.startedAtMs > SLOW_MS)
+      this.#size = Math.max(SIZE_MIN, this.#size * SHRINK_FACTOR);
+    else if (this.#running.length * 2 >= this.#size) this.#size = Math.min(SIZE_MAX, this.#size + 1);
+    this.#running.splice(index, 1);
+    return true;
+  }
 }

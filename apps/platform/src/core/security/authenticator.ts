@@ -1,8 +1,9 @@
 import { ProblemError } from '@corral/api';
+import { subjectOf } from '@corral/net';
 import { ANONYMOUS, type Caller, RateLimiter } from '@corral/serving';
 import type { Socket } from 'node:net';
-import { tooManyRequests } from '../errors/edge-problems.js';
-import { certificateSubjectOf } from './client-certificate.js';
+import { TLSSocket } from 'node:tls';
+import { tooManyRequests } from '../errors/problem-of.js';
 import type { TokenStore } from './token-store.js';
 
 /** A token may be as long as Node allows for headers, because an Entra token with the maximum of 200 groups has about 12 KB. */
@@ -69,4 +70,17 @@ export class Authenticator {
 /** The problem of a caller without a valid token. */
 export function unauthenticated(detail: string): ProblemError {
   return new ProblemError('unauthenticated', detail, { headers: { 'WWW-Authenticate': 'Bearer realm="corral"' } });
+}
+
+/** Of connections that have been asked about: a subject takes longer to read than a token. */
+const subjects = new WeakMap<Socket, string | undefined>();
+
+/** The subject of the client's certificate, in the form of RFC 2253; `undefined` if there is none, or none of a trusted CA. */
+function certificateSubjectOf(socket: Socket): string | undefined {
+  if (!(socket instanceof TLSSocket) || !socket.authorized) return undefined;
+  if (!subjects.has(socket)) {
+    const certificate = socket.getPeerX509Certificate();
+    subjects.set(socket, certificate && subjectOf(certificate.raw));
+  }
+  return subjects.get(socket);
 }

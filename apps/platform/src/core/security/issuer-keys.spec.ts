@@ -2,7 +2,7 @@ import { TestEnsemble } from '@corral/client/testing';
 import { silentLogger } from '@corral/primitives';
 import { expect, it } from '@jest/globals';
 import { exportJWK, generateKeyPair } from 'jose';
-import { IssuerKeys } from './issuer-keys.js';
+import { IssuerKeys } from './openid-tokens.js';
 
 const key = await exportJWK((await generateKeyPair('ES256')).publicKey);
 

@@ -1,15 +1,12 @@
 /** From a file and the environment to the configuration that a platform runs with. */
-import { applySettings, type WrittenValue } from '@corral/server-kit';
-import type { ConnectionOptions } from 'node:tls';
 import type { GateSpec } from '@corral/live-config/internal';
 import { type Audit, ConfigurationError, type ConfigurationProblem, isLoopback } from '@corral/primitives';
+import { applySettings, type WrittenValue } from '@corral/server-kit';
+import type { ConnectionOptions } from 'node:tls';
 import type { Tracing } from '../tracing.js';
-import { problemOfGate } from './gates.js';
-import { readNamedEntries } from './named-entries.js';
 import { PlatformSettings } from './platform-settings.js';
-import { readEnvironment } from './read-environment.js';
 import type { FileReading } from './read-file.js';
-import { settings } from './setting.js';
+import { readNamedEntries, settings } from './setting.js';
 import { problemOfWebhook, type WebhookSpec } from './webhooks.js';
 
 /** The configuration of a platform: complete, validated, frozen. */
@@ -146,4 +143,84 @@ function placeOf(property: string, written: readonly WrittenValue[]): Omit<Confi
     place: 'defaults',
     key: `platform.${settings.find((setting) => setting.property === property)?.path ?? property}`,
   };
+}
+
+// The gates that stages of gradual releases may name: the group `platform.gates` of a corral.yaml.
+
+const FIELDS: Readonly<Record<GateSpec['kind'], { needed: readonly string[]; more: readonly string[] }>> = {
+  registry: { needed: ['service'], more: [] },
+  http: { needed: ['url'], more: [] },
+  prometheus: { needed: ['url', 'query'], more: ['min', 'max'] },
+};
+
+function problemOfGate(spec: unknown): string | undefined {
+  if (typeof spec !== 'object' || spec === null) return 'is a group; allowed: kind, and what that kind needs';
+  const values = spec as Record<string, unknown>;
+  const fields = Object.hasOwn(FIELDS, String(values['kind'])) ? FIELDS[values['kind'] as GateSpec['kind']] : undefined;
+  if (fields === undefined) {
+    return `kind is ${JSON.stringify(values['kind'])}; allowed: ${Object.keys(FIELDS).join(', ')}`;
+  }
+  const unknown = Object.keys(values).find(
+    (key) => key !== 'kind' && ![...fields.needed, ...fields.more].includes(key),
+  );
+  if (unknown !== undefined) {
+    return `${unknown} does not exist; allowed: ${['kind', ...fields.needed, ...fields.more].join(', ')}`;
+  }
+  for (const field of fields.needed) {
+    if (typeof values[field] !== 'string' || values[field] === '') return `${field} is missing; allowed: a text`;
+  }
+  if (fields.needed.includes('url') && !isHttpUrl(String(values['url']))) {
+    return `url is ${JSON.stringify(values['url'])}; allowed: an address that begins with http:// or https://`;
+  }
+  if (fields.more.includes('min')) return problemOfBounds(values['min'], values['max']);
+  return undefined;
+}
+
+function problemOfBounds(min: unknown, max: unknown): string | undefined {
+  const isNumber = (value: unknown): boolean => typeof value === 'number' && Number.isFinite(value);
+  if (min === undefined && max === undefined) return 'has no bound; allowed: min, max or both';
+  const wrong = [min, max].find((value) => value !== undefined && !isNumber(value));
+  return wrong === undefined ? undefined : `min and max are numbers, not ${JSON.stringify(wrong)}`;
+}
+
+function isHttpUrl(text: string): boolean {
+  return URL.canParse(text) && ['http:', 'https:'].includes(new URL(text).protocol);
+}
+
+const PREFIX = 'CORRAL_PLATFORM_';
+const PLACE = 'environment';
+/** OpenTelemetry's own variable, for every program of a machine. */
+const OTLP_ENDPOINT = 'OTEL_EXPORTER_OTLP_ENDPOINT';
+/** Kubernetes tells each pod about the services of its namespace. That of a service "corral-platform" begins with our prefix. */
+const SERVICE_LINK_NAME = /_SERVICE_HOST$|_SERVICE_PORT(_|$)|_PORT_\d+_(TCP|UDP|SCTP)(_|$)/;
+const SERVICE_LINK_VALUE = /^(tcp|udp|sctp):\/\//;
+
+/** What the environment says. A variable with our prefix that is no setting is a mistake, and told. */
+function readEnvironment(environment: NodeJS.ProcessEnv): {
+  readonly values: readonly WrittenValue[];
+  readonly problems: readonly ConfigurationProblem[];
+} {
+  const values: WrittenValue[] = [];
+  const problems: ConfigurationProblem[] = [];
+  const { [OTLP_ENDPOINT]: endpoint, OTEL_SDK_DISABLED: disabled } = environment;
+  if (endpoint && disabled !== 'true') {
+    values.push({ property: 'tracingEndpoint', value: endpoint, key: OTLP_ENDPOINT, place: PLACE });
+  }
+  for (const [key, text] of Object.entries(environment)) {
+    if (!key.startsWith(PREFIX) || text === undefined) continue;
+    if (SERVICE_LINK_NAME.test(key) || SERVICE_LINK_VALUE.test(text)) continue;
+    const setting = settings.find(({ variable }) => variable === key);
+    if (setting !== undefined) {
+      values.push({
+        property: setting.property,
+        value: setting.fromText(text),
+        key,
+        place: PLACE,
+      });
+    } else {
+      const sentence = `does not exist; allowed: ${settings.map(({ variable }) => variable).join(', ')}`;
+      problems.push({ place: PLACE, key, sentence });
+    }
+  }
+  return { values, problems };
 }

@@ -3,7 +3,7 @@ import { NAME_PATTERN } from '@corral/live-config/internal';
 import { decodeText, systemCodeIn } from '@corral/primitives';
 import { EVENT_KINDS, isKindPattern } from '@corral/recipes/internal';
 import { readFileSync } from 'node:fs';
-import type { EntryProblem } from './named-entries.js';
+import type { EntryProblem } from './setting.js';
 
 export const EVENT_TYPES = [
   'config.released',

@@ -1,7 +1,7 @@
 import { Controller, Get } from '@nestjs/common';
 import { ApiOperation, ApiTags } from '../../core/openapi/api.decorators.js';
 import { RespondsWith } from '../../transport/http/openapi/response.decorators.js';
-import { OpenToAll } from '../../transport/serves.decorator.js';
+import { OpenToAll } from '../../transport/table-controller.js';
 import { AdminService } from './admin.service.js';
 import type { Liveness, Readiness } from './responses.js';
 

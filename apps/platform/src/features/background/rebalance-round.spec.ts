@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { RebalanceRound } from './rebalance-round.js';
+import { RebalanceRound } from './rebalancer.js';
 
 /** Runs a whole round. `route` says where a connection that left a platform arrives. */
 function simulate(start: number[], route: (from: number, move: number) => number) {

@@ -5,7 +5,7 @@ import { Controller } from '@nestjs/common';
 import { Ctx, GrpcMethod } from '@nestjs/microservices';
 import { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { Message, UncheckedMessage } from '../../transport/grpc/message.decorator.js';
-import { Serves } from '../../transport/serves.decorator.js';
+import { Serves } from '../../transport/table-controller.js';
 import { ConfigService } from './config.service.js';
 import { PromoteInput, RemoveInput } from './dto/config.input.js';
 import type * as proto from './dto/config.proto-types.js';

@@ -2,11 +2,10 @@ import type { ContenderInfo, Holdable, HoldersState } from '@corral/api';
 import { contenderLists, divideContenders, znodeOf } from '@corral/api/internal';
 import type { Client } from '@corral/client';
 import { childPath } from '@corral/model';
-import { type ContenderView, contenderNames, readContender } from '@corral/recipes/internal';
+import { contenderNames, type ContenderView, readContender } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { RefreshedFeed } from '../../core/feeds/refreshed-feed.js';
-import { RefreshedFeeds } from '../../core/feeds/refreshed-feeds.js';
+import { RefreshedFeed, RefreshedFeeds } from '../../core/feeds/refreshed-feeds.js';
 
 const infoOf = ({ id, token }: ContenderView): ContenderInfo => ({ id, token });
 

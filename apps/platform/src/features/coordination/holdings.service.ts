@@ -12,11 +12,11 @@ import {
 } from '@corral/api/internal';
 import { type GrantLease, GrantLeases, LeaseEndedError } from '@corral/presence';
 import { ownerOf, readable } from '@corral/serving';
+import type { HostClock } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
-import { heldLeaseOf } from './held-lease.js';
 import { HoldersFeeds } from './holders-feed.js';
 
 /** A request for a lease, with the id by which others see the caller. */
@@ -121,4 +121,14 @@ function ended({ kind, name }: Holdable, leaseId: string): ProblemError {
     'not-found',
     `lease ${leaseId} has ended, and another process may hold ${kind} ${name}; stop the work, and acquire it again`,
   );
+}
+
+/** A heartbeat every third of the TTL leaves room for two lost heartbeats. */
+const HEARTBEATS_PER_TTL = 3;
+
+/** Describes a lease to its holder. The time that the request has taken is subtracted from the TTL. */
+export function heldLeaseOf({ fence, leaseId, ttlMs }: GrantLease, askedAtMs: number, clock: HostClock): HeldLease {
+  const leftMs = Math.max(0, Math.floor(ttlMs - (clock.nowMs() - askedAtMs)));
+  const heartbeatEveryMs = Math.floor(ttlMs / HEARTBEATS_PER_TTL);
+  return { leaseId, ttlMs: leftMs, heartbeatEveryMs, expiresAtMs: clock.wallClockMs() + leftMs, fence };
 }

@@ -15,9 +15,8 @@ import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served, type ServedCall } from '../../core/operations/api.service.js';
 import type { Call } from '../../core/operations/call.js';
-import { heldLeaseOf } from '../coordination/held-lease.js';
-import { HoldingsService } from '../coordination/holdings.service.js';
-import { ZnodeFeeds } from './znode-feeds.js';
+import { heldLeaseOf, HoldingsService } from '../coordination/holdings.service.js';
+import { ZnodeFeeds } from './group-feeds.js';
 
 /**
  * Writes the znodes of candidates that have no session. They are the same znodes as for candidates with a session, so a group may have both

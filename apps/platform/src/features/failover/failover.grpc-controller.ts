@@ -3,7 +3,7 @@ import { Controller } from '@nestjs/common';
 import { Ctx, GrpcMethod } from '@nestjs/microservices';
 import { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { UncheckedMessage } from '../../transport/grpc/message.decorator.js';
-import { Serves } from '../../transport/serves.decorator.js';
+import { Serves } from '../../transport/table-controller.js';
 import type * as proto from './dto/failover.proto-types.js';
 import { FailoverService } from './failover.service.js';
 

@@ -7,10 +7,8 @@ import { CoordinationModule } from '../coordination/coordination.module.js';
 import { CandidatesService } from './candidates.service.js';
 import { FailoverMetrics } from './failover-metrics.js';
 import { FailoverGrpcController } from './failover.grpc-controller.js';
-import { FailoverService } from './failover.service.js';
-import { GroupFeeds } from './group-feeds.js';
-import { GroupsService } from './groups.service.js';
-import { ZnodeFeeds } from './znode-feeds.js';
+import { FailoverService, GroupsService } from './failover.service.js';
+import { GroupFeeds, ZnodeFeeds } from './group-feeds.js';
 
 /** Failover groups, for operators, for candidates without a session, and for programs that follow the active. */
 @Module({

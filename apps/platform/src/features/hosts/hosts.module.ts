@@ -5,8 +5,7 @@ import { Module } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { apiControllers } from '../../transport/api-controller.js';
 import { RegistryModule } from '../registry/registry.module.js';
-import { EvacuationKeeper } from './evacuation-keeper.js';
-import { HostsService } from './hosts.service.js';
+import { EvacuationKeeper, HostsService } from './hosts.service.js';
 
 @Module({
   imports: [RegistryModule],

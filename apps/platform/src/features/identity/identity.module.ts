@@ -1,4 +1,6 @@
-import { CertificateAuthority } from '@corral/identity';
+import { AUTHORITIES_PATH, CertificateAuthority, type Cipher } from '@corral/identity';
+import { IntegrityError, type KeyRing } from '@corral/live-config';
+import { decryptText, encryptText, isEncrypted } from '@corral/live-config/internal';
 import { Inject, Module, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
@@ -9,7 +11,6 @@ import { SECRETS, type Secrets } from '../../core/security/secrets.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { apiControllers } from '../../transport/api-controller.js';
 import { IDENTITY, IdentityService } from './identity.service.js';
-import { keyRingCipher } from './key-ring-cipher.js';
 import { TrustDomain } from './trust-domain.js';
 
 /** SPIFFE certificates for the services of the mesh. */
@@ -52,4 +53,20 @@ export class IdentityModule implements OnApplicationBootstrap, OnApplicationShut
   onApplicationShutdown(): void {
     this.ca.stop();
   }
+}
+
+/** Encrypts the CA with the keys for configuration values. The path is associated data, so no configuration API can decrypt a copy. */
+function keyRingCipher(keys: KeyRing | undefined): Cipher {
+  return {
+    // A platform with identities does not start without keys.
+    encrypt: (text) => encryptText(text, AUTHORITIES_PATH, keys!),
+    decrypt(text) {
+      try {
+        return isEncrypted(text) ? decryptText(text, AUTHORITIES_PATH, keys) : undefined;
+      } catch (error) {
+        if (error instanceof IntegrityError) return undefined;
+        throw error;
+      }
+    },
+  };
 }

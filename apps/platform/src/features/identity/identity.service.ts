@@ -3,11 +3,13 @@ import {
   anyGrant,
   everything,
   type Feature,
+  FlagField,
   INSTANCE_NAME,
   invalidField,
   type Nothing,
   type Operation,
   type ServiceRef,
+  TextField,
   theService,
 } from '@corral/api/internal';
 import {
@@ -23,7 +25,35 @@ import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
-import { RotateDto, SigningRequestDto } from './dto/identity.dto.js';
+
+const PEM = { min: 1, max: 32_768 };
+
+class SigningRequestDto {
+  @TextField({ description: 'A PKCS #10 request in PEM. Only its public key is used', ...PEM })
+  readonly csr!: string;
+}
+
+class RotateDto {
+  @TextField({
+    description:
+      "An intermediate's certificate in PEM, followed by its issuers up to the root. Default: a built-in root",
+    optional: true,
+    ...PEM,
+  })
+  readonly certificate?: string;
+
+  @TextField({ description: "The intermediate's private key in PEM. It is stored encrypted", optional: true, ...PEM })
+  readonly key?: string;
+
+  @FlagField({ description: 'Confirms that a built-in root is to replace an imported CA', optional: true })
+  readonly builtIn?: boolean;
+
+  @FlagField({
+    description: 'Replace all authorities at once. New connections fail until both sides have renewed',
+    optional: true,
+  })
+  readonly force?: boolean;
+}
 
 export const IDENTITY_DISABLED = 'this platform issues no certificates; set platform.identity.enabled';
 

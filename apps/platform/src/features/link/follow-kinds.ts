@@ -9,7 +9,7 @@ import { AuditTrail, pathOf } from '../../core/security/audit-trail.js';
 import { SubscriptionsService } from '../config/subscriptions/subscriptions.service.js';
 import { HoldingsService } from '../coordination/holdings.service.js';
 import { CandidatesService } from '../failover/candidates.service.js';
-import { GroupsService } from '../failover/groups.service.js';
+import { GroupsService } from '../failover/failover.service.js';
 import { NamesService } from '../names/names.module.js';
 import { InstancesService } from '../registry/instances.service.js';
 import { OwnersService } from '../sharding/owners.service.js';

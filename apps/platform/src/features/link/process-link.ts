@@ -1,14 +1,19 @@
+import { isTransient, type LeaseView } from '@corral/api';
 import {
   type FollowDto,
+  type HeartbeatDto,
   LINK_WAIT_MS,
   type LinkAnswer,
   type LinkError,
+  type LinkLeaseError,
   type LinkMessageDto,
 } from '@corral/api/internal';
 import { isSameJson } from '@corral/primitives';
 import type { Caller, Requester } from '@corral/serving';
+import type { HostClock } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
+import { problemOf } from '../../core/errors/problem-of.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
 import { SHARED_BYTES_MIN } from '../../core/limits/unread-bytes.js';
 import { type Call, JsonPieces } from '../../core/operations/call.js';
@@ -16,10 +21,8 @@ import type { InstanceLeases } from '../registry/instance-leases.js';
 import type { TrafficReports } from '../registry/traffic/traffic-reports.js';
 import type { BytesInFlight } from './bytes-in-flight.js';
 import type { FollowKinds } from './follow-kinds.js';
-import { LinkAbsence } from './link-absence.js';
 import type { LinkContext } from './link-context.js';
 import { LinkFollow } from './link-follow.js';
-import { LinkLeases } from './link-leases.js';
 import type { Resumable, ResumeQueue } from './resume-queue.js';
 
 /** News waits at most this long for the other parts of its message, so that one answer usually has everything. In a crowd, it waits for them all. */
@@ -278,5 +281,107 @@ export class ProcessLink implements LinkContext, Resumable {
   #noNews(): LinkAnswer {
     const isCurrent = this.ensemble.isConnected;
     return { isCurrent, renewed: [], gone: [], events: [], stale: this.#staleKeys(), reported: [], errors: [] };
+  }
+}
+
+/** The watches stay open for this long after an answer, because a proxy may give the next messages to other platforms. */
+const LINGER_MS = 20_000;
+/** A process that ends between two messages closes only its connection. After this time, drains then give it their fixed wait. */
+const SILENCE_MS = 5000;
+
+/** Decides what becomes of a link between an answer and the next message. */
+class LinkAbsence {
+  /** If watches have ended because no further message came, this returns how long they have waited for one. */
+  readonly absentMs = (): number => this.#absentMs;
+  #absentMs = 0;
+  #timer: unknown;
+
+  constructor(
+    private readonly clock: HostClock,
+    private readonly follows: Map<string, LinkFollow>,
+    private readonly closeLink: () => void,
+  ) {}
+
+  /** `call` has carried the message with this sequence number, and has just been answered. */
+  begin(call: Call, sequence: number): void {
+    this.#timer = this.clock.background.setTimeout(() => this.#doubt(call, sequence), SILENCE_MS);
+  }
+
+  end(): void {
+    this.#absentMs = 0;
+    this.cancel();
+  }
+
+  cancel(): void {
+    this.clock.clearTimeout(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #doubt(call: Call, sequence: number): void {
+    const reports = [...this.follows.values()].map((follow) => follow.reports);
+    if (call.isGone === true) for (const each of reports) each.noteAbsence(sequence, 'silent');
+    const isFrozen = reports.some(({ isCaller }) => isCaller) ? call.keepConnection?.() : undefined;
+    this.#timer = this.clock.background.setTimeout(() => this.#expire(isFrozen), LINGER_MS - SILENCE_MS);
+  }
+
+  /** A frozen process stays a caller, because its program may go on calling, as nginx does under a frozen `corral run`. */
+  #expire(isFrozen: (() => boolean) | undefined): void {
+    this.#absentMs = LINGER_MS;
+    if (isFrozen?.() !== true) return this.closeLink();
+    for (const [key, follow] of this.follows) {
+      if (follow.reports.isCaller) continue;
+      follow.close();
+      this.follows.delete(key);
+    }
+    this.#timer = this.clock.background.setTimeout(() => this.#expire(isFrozen), SILENCE_MS);
+  }
+}
+
+/** The renewals of one message. They begin when it arrives, before any queue, and nearly all end at once. */
+class LinkLeases {
+  /** The views of the renewed leases, as JSON. */
+  readonly renewed: string[] = [];
+  readonly gone: LinkLeaseError[] = [];
+  readonly #views: LeaseView[] = [];
+  #openCount = 0;
+
+  /** The texts of `previous` are reused for the leases that have not changed. */
+  constructor(
+    link: LinkContext,
+    { leases, traffic }: { readonly leases: InstanceLeases; readonly traffic: TrafficReports },
+    call: Call,
+    instances: readonly HeartbeatDto[],
+    previous: LinkLeases | undefined,
+  ) {
+    const succeed = (result: unknown): void => {
+      const [plain, index] = [result as LeaseView, this.#views.length];
+      const isWanted = traffic.isWanted(plain.instance.service, plain.instance.id);
+      const view = isWanted ? { ...plain, lease: { ...plain.lease, wantsTraffic: true } } : plain;
+      const isSame = previous !== undefined && isSameJson(previous.#views[index], view);
+      this.#views.push(isSame ? previous.#views[index]! : view);
+      this.renewed.push(isSame ? previous.renewed[index]! : JSON.stringify(view));
+    };
+    const finish = (): void => {
+      if ((this.#openCount -= 1) === 0) link.changed();
+    };
+    for (const instance of instances) {
+      const fail = (error: unknown): void => {
+        const { id, service } = instance;
+        if (!isTransient(problemOf(error))) this.gone.push({ service, id, problem: link.kinds.refuse(call, error) });
+      };
+      try {
+        const view = leases.start(call, 'heartbeat', instance);
+        if (view instanceof Promise) {
+          this.#openCount += 1;
+          void view.then(succeed, fail).then(finish);
+        } else succeed(view);
+      } catch (error) {
+        fail(error);
+      }
+    }
+  }
+
+  get isWorking(): boolean {
+    return this.#openCount > 0;
   }
 }

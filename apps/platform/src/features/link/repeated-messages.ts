@@ -1,10 +1,12 @@
 import { LINK, type LinkMessageDto } from '@corral/api/internal';
 import { Inject, Injectable } from '@nestjs/common';
-import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
-import { bareExchange } from '../../transport/http/bare-exchange.js';
+import type { IncomingHttpHeaders, IncomingMessage, RequestListener, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { HttpReply, HttpRequest } from '../../transport/http/exchange.js';
 import { ProblemFilter } from '../../transport/http/problem.filter.js';
 import { RequestEdge } from '../../transport/http/request-edge.js';
 import { UnreadAnswers } from '../../transport/http/unread-answers.js';
+import { requestIdOf } from '../../transport/request-id.js';
 import { LinkService } from './link.service.js';
 
 const ROUTE = { url: '/v1/link', config: { admission: LINK.operations.exchange.rate } };
@@ -51,5 +53,72 @@ export class RepeatedMessages {
         (error: unknown) => this.problems.answer(error, reply),
       );
     this.edge.handle(request, reply, () => this.edge.awaitTurn(request, reply, exchange));
+  }
+}
+
+/** Has as much of Fastify's request and reply as the edge, `HttpCall` and `sendProblem` use, so that their rules apply without Fastify. */
+function bareExchange(
+  raw: IncomingMessage,
+  response: ServerResponse,
+  routeOptions: object,
+): [HttpRequest, HttpReply] {
+  const request = new BareRequest(raw, routeOptions);
+  return [request as unknown as HttpRequest, new BareReply(response, request) as unknown as HttpReply];
+}
+
+class BareRequest {
+  readonly id: string;
+  readonly headers: IncomingHttpHeaders;
+  readonly method: string | undefined;
+  readonly url: string | undefined;
+  readonly socket: Socket;
+
+  constructor(
+    readonly raw: IncomingMessage,
+    readonly routeOptions: object,
+  ) {
+    ({ headers: this.headers, method: this.method, socket: this.socket, url: this.url } = raw);
+    this.id = requestIdOf(this.headers['x-request-id']);
+  }
+
+  get ip(): string | undefined {
+    return this.socket.remoteAddress;
+  }
+}
+
+class BareReply {
+  readonly #headers: Record<string, string> = {};
+
+  constructor(
+    readonly raw: ServerResponse,
+    readonly request: BareRequest,
+  ) {}
+
+  hijack(): this {
+    return this;
+  }
+
+  code(status: number): this {
+    this.raw.statusCode = status;
+    return this;
+  }
+
+  header(name: string, value: string): this {
+    this.#headers[name] = value;
+    return this;
+  }
+
+  headers(all: Readonly<Record<string, string>>): this {
+    Object.assign(this.#headers, all);
+    return this;
+  }
+
+  type(type: string): this {
+    return this.header('Content-Type', type);
+  }
+
+  send(body: Buffer | string): void {
+    this.header('Content-Length', String(Buffer.byteLength(body)));
+    this.raw.writeHead(this.raw.statusCode, this.#headers).end(body);
   }
 }

@@ -4,7 +4,7 @@ import { Registry } from '@corral/registry';
 import { HostClock } from '@corral/timing';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { catchUp, isAhead } from './catch-up.js';
+import { catchUp, isAhead } from './instances.service.js';
 import { RegistryFeeds } from './registry-feeds.js';
 
 describe('a client that comes from another platform', () => {

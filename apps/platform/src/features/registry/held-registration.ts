@@ -4,9 +4,8 @@ import { type Changer, type GrantOptions, type LeaseKeeper, ownerOf } from '@cor
 import type { HostClock } from '@corral/timing';
 import type { Call } from '../../core/operations/call.js';
 import type { InstanceInput, RegisterInput } from './dto/registry.input.js';
-import { changerOf } from './instance-changer.js';
+import { changerOf, sourceOf } from './instance-changer.js';
 import { refuseLateChange } from './late-change.js';
-import { sourceOf } from './request-source.js';
 
 /** What a held registration needs of the platform's leases. */
 export interface LeaseHolder {

@@ -1,5 +1,8 @@
 import { ProblemError } from '@corral/api';
+import { ownHostName } from '@corral/recipes/internal';
+import { LOCAL_NAMES } from '@corral/registry/internal';
 import { type Caller, type Changer, mayDo, ownerOf } from '@corral/serving';
+import type { Call } from '../../core/operations/call.js';
 
 /**
  * The fields that every writer of a service may change. Operators set the status and the weight. A program reports its activity in `drain`,
@@ -20,4 +23,10 @@ export function changerOf(caller: Caller, service: string): Changer {
     throw new ProblemError('forbidden', detail);
   };
   return { caller: ownerOf(caller), checkNonOwner };
+}
+
+/** Returns where a request has come from. Every host has the local addresses, so the name of this platform's host stands for them. */
+export function sourceOf(call: Call): string {
+  const address = call.address.replace(/^::ffff:/, '');
+  return LOCAL_NAMES.has(address) ? ownHostName() : address;
 }

@@ -13,10 +13,9 @@ import type { Call } from '../../core/operations/call.js';
 import type { RegisterInput } from './dto/registry.input.js';
 import { heartbeatIntervalMs } from './heartbeat-interval.js';
 import { HeldRegistration } from './held-registration.js';
-import { changerOf } from './instance-changer.js';
+import { changerOf, sourceOf } from './instance-changer.js';
 import { refuseLateChange } from './late-change.js';
 import { RegistryFeeds } from './registry-feeds.js';
-import { sourceOf } from './request-source.js';
 
 /** How long an instance stays registered after its last heartbeat, unless it asks for another TTL. */
 const TTL_MS_DEFAULT = 15_000;

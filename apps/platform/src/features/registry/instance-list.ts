@@ -1,8 +1,8 @@
 import type { InstanceList } from '@corral/api';
-import { isOfferedAt } from '@corral/registry/internal';
 import { type InstanceFilter as LibraryFilter, matchesFilter, type ServiceInstance } from '@corral/registry';
+import { isOfferedAt } from '@corral/registry/internal';
 import type { FeedEvent } from '../../core/feeds/feed.js';
-import type { ServiceState } from './service-feed.js';
+import type { ServiceState } from './registry-feeds.js';
 
 /** The filter with which a caller selects instances. */
 export interface InstanceFilter extends LibraryFilter {

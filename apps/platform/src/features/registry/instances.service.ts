@@ -10,17 +10,15 @@ import { Registry } from '@corral/registry';
 import type { InstanceSelector } from '@corral/registry/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
-import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call, FeedState, Wait } from '../../core/operations/call.js';
+import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import type { StoredReport } from './callers/caller-reports.js';
 import { PlatformCallers } from './callers/platform-callers.js';
 import { callerKey, streamCallerOf } from './callers/stream-caller.js';
-import { catchUp, isAhead } from './catch-up.js';
 import { type InstanceFilter, isFiltered, selectionOf } from './instance-list.js';
-import { RegistryFeeds } from './registry-feeds.js';
-import type { ServiceFeed, ServiceState } from './service-feed.js';
+import { RegistryFeeds, type ServiceFeed, type ServiceState } from './registry-feeds.js';
 
 type CallerReport = RequestOf<InstanceOperations['reportCaller']>;
 
@@ -97,4 +95,30 @@ export class InstancesService extends ApiService<InstanceOperations> {
       isCurrent: this.ensemble.isConnected && !state.stale,
     };
   }
+}
+
+/** Whether a client that has `seen` may know more than a feed at `revision`. Revisions begin with a zxid. */
+export function isAhead(seen: string | undefined, revision: string | undefined): boolean {
+  if (seen === undefined || revision === undefined || seen === revision) return false;
+  return Number.parseInt(seen, 16) >= Number.parseInt(revision, 16);
+}
+
+/**
+ * Brings this platform's view of a service up to date, for a client that comes from a platform that was further. It would otherwise go back
+ * in time and lose new instances. If the ensemble does not answer, the client gets what there is.
+ */
+export async function catchUp(ensemble: Ensemble, registry: Registry, service: string): Promise<void> {
+  if (!ensemble.isConnected) return;
+  const { client } = ensemble;
+  const path = registry.layout.service(service);
+  const call = { signal: ensemble.deadline() };
+  const catchingUp = async (): Promise<void> => {
+    await client.sync(path, call);
+    // The events have arrived. In this turn the view asks for their znodes, and replies come in order.
+    await ensemble.clock.nextTurn();
+    await client.exists(path, call);
+    await registry.caughtUp(service, '');
+    await ensemble.clock.nextTurn();
+  };
+  await ensemble.within(catchingUp()).catch(() => undefined);
 }

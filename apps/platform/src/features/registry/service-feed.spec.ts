@@ -1,9 +1,9 @@
-import { describe, expect, it } from '@jest/globals';
 import type { DeltaUpdate, FullUpdate, ServiceInstance } from '@corral/registry';
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
+import { describe, expect, it } from '@jest/globals';
 import { PROTO_FILES, PROTO_OPTIONS } from '../../transport/grpc/proto-files.js';
+import { ServiceFeed } from './registry-feeds.js';
 import { watchResponseOf } from './registry-messages.js';
-import { ServiceFeed } from './service-feed.js';
 
 const contract = loadSync([...PROTO_FILES], PROTO_OPTIONS)['corral.registry.v1.Registry'] as ServiceDefinition;
 const decodeWatchResponse = contract['Watch']!.responseDeserialize;

@@ -3,8 +3,7 @@ import type { GrantLease } from '@corral/presence';
 import { LeasedWorkers } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { RefreshedFeed } from '../../core/feeds/refreshed-feed.js';
-import { RefreshedFeeds } from '../../core/feeds/refreshed-feeds.js';
+import { RefreshedFeed, RefreshedFeeds } from '../../core/feeds/refreshed-feeds.js';
 import { whileLeased } from './while-leased.js';
 
 type Assignment = { readonly shards: readonly AssignedShard[] };

@@ -7,7 +7,7 @@ import type { JournalAct } from '@corral/recipes/internal';
 import { ShardController } from '@corral/sharding';
 import type { ConnectionOptions } from 'node:tls';
 import { parentPort, workerData } from 'node:worker_threads';
-import { timeoutError } from '../../core/ensemble/shared-deadlines.js';
+import { timeoutError } from '../../core/ensemble/ensemble.js';
 import { problemOf } from '../../core/errors/problem-of.js';
 
 export type GroupOperation = 'apply' | 'create' | 'move' | 'plan' | 'status';

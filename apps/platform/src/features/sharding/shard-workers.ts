@@ -6,7 +6,7 @@ import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import type { Call, Wait } from '../../core/operations/call.js';
-import { heldLeaseOf } from '../coordination/held-lease.js';
+import { heldLeaseOf } from '../coordination/holdings.service.js';
 import { AssignmentFeeds } from './assignment-feeds.js';
 import { type JoinDto, partsOf, shardKeysOf } from './dto/worker.dto.js';
 import { ShardControllers } from './shard-controllers.js';

@@ -5,7 +5,7 @@ import type { FeedEvent } from '../../core/feeds/feed.js';
 import { encodeAnswer } from '../../transport/grpc/encoded-messages.js';
 import { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { Message } from '../../transport/grpc/message.decorator.js';
-import { Serves } from '../../transport/serves.decorator.js';
+import { Serves } from '../../transport/table-controller.js';
 import { OwnersInput } from './dto/sharding.input.js';
 import type * as proto from './dto/sharding.proto-types.js';
 import { OwnersService, SHARD_OWNERS } from './owners.service.js';

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { slackBody } from './slack-body.js';
+import { slackBody } from './send-message.js';
 
 const cart = { namespace: 'shop', application: 'cart', release: 3, author: 'ada', comment: '' };
 const textOf = (type: string, data: object): string =>

@@ -1,16 +1,15 @@
 import { inBatches } from '@corral/api/internal';
-import type { Client } from '@corral/client';
+import type { Client, Timers } from '@corral/client';
 import { PlatformJob, type Term as JobTerm } from '@corral/presence';
 import { backoffMs, describeError, jitteredMs, type Logger } from '@corral/primitives';
 import { type EventLog, isKindPattern, type TimelineEvent } from '@corral/recipes/internal';
-import { linkSignals, pause } from '@corral/timing';
+import { linkSignals, pause, pauseUnlessAborted } from '@corral/timing';
 import type { WebhookSpec } from '../../core/settings/webhooks.js';
 import type { BackgroundTask } from '../background/background-tasks.js';
 import type { TimelineSignals } from '../events/timeline-signals.js';
 import type { EventSource, SourceEvent } from './event-sources.js';
 import { type Message, Outbox } from './outbox.js';
 import { ReceiverError } from './send-message.js';
-import { Trigger } from './trigger.js';
 
 const ROOT = '/corral/webhooks';
 const GONE = 410;
@@ -218,5 +217,30 @@ export class Webhook implements BackgroundTask {
 
   #pause(delayMs: number, signal: AbortSignal): Promise<void> {
     return pause(this.#dependencies.client.lifetime.timers, delayMs, signal);
+  }
+}
+
+/** Lets a loop sleep until it has work. A call of `fire` while the loop is busy is kept for its next wait, so none is lost. */
+class Trigger {
+  #isFired = false;
+  #sleep: AbortController | undefined;
+
+  constructor(private readonly timers: Timers) {}
+
+  readonly fire = (): void => {
+    this.#isFired = true;
+    this.#sleep?.abort();
+  };
+
+  /** Waits until `fire` is called or `timeoutMs` has passed, and returns whether it was called. @throws the reason of the signal */
+  async wait(timeoutMs: number, signal: AbortSignal): Promise<boolean> {
+    if (!this.#isFired) {
+      this.#sleep = new AbortController();
+      await pauseUnlessAborted(this.timers, timeoutMs, this.#sleep.signal, signal);
+    }
+    signal.throwIfAborted();
+    const wasFired = this.#isFired;
+    this.#isFired = false;
+    return wasFired;
   }
 }

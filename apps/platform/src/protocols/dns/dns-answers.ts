@@ -8,10 +8,18 @@ import type { Logger } from 'pino';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
 import type { RegistryFeeds } from '../../features/registry/registry-feeds.js';
-import { consulEndpointOf } from './consul-endpoint.js';
-import { CONSUL_DOMAIN, type ConsulReading, consulReadings, isConsulParent } from './consul-name.js';
 import type { DnsReply } from './dns-message.js';
-import { type DnsSubject, isAtOrBelow, type ServiceSubject, subjectOf } from './dns-name.js';
+import {
+  CONSUL_DOMAIN,
+  consulEndpointOf,
+  type ConsulReading,
+  consulReadings,
+  type DnsSubject,
+  isAtOrBelow,
+  isConsulParent,
+  type ServiceSubject,
+  subjectOf,
+} from './dns-name.js';
 import type { FollowedGroups } from './followed-groups.js';
 import type { HostAddresses } from './host-addresses.js';
 import {

@@ -1,4 +1,7 @@
-import type { DnsFilter } from '@corral/registry/internal';
+import type { ServiceInstance } from '@corral/registry';
+import { consulExtrasOf, type DnsFilter } from '@corral/registry/internal';
+import { onceForEach } from '@corral/serving';
+import { isIP } from 'node:net';
 
 /** What a name below the platform's domain stands for. */
 export type DnsSubject =
@@ -88,4 +91,50 @@ function addressOf(labels: readonly string[]): DnsSubject {
   const bytes = Buffer.from(hex, 'hex');
   const address = bytes.length === 4 ? bytes.join('.') : hex.match(/.{4}/g)!.join(':');
   return { kind: 'address', address };
+}
+
+/** The domain of Consul's DNS interface. */
+export const CONSUL_DOMAIN = 'consul';
+
+/** One way to read a name: both tags and services may have dots. */
+export interface ConsulReading {
+  readonly name: string;
+  readonly tag: string | undefined;
+}
+
+/**
+ * Reads the labels before the domain, in lower case: `[TAG.]NAME.service[.DATACENTER]`, or `_NAME._TAG[.service][.DATACENTER]` as in
+ * RFC 2782, where the tag `tcp` is none. The longest name comes first.
+ */
+export function consulReadings(labels: readonly string[], datacenter: string): ConsulReading[] {
+  const local = labels.at(-1) === datacenter ? labels.slice(0, -1) : labels;
+  const rest = local.at(-1) === 'service' ? local.slice(0, -1) : local;
+  if (rest.length === 2 && rest.every((label) => label.startsWith('_')))
+    return [{ name: rest[0]!.slice(1), tag: rest[1] === '_tcp' ? undefined : rest[1]!.slice(1) }];
+  if (rest === local) return [];
+  return rest.map((_label, start) => ({
+    name: rest.slice(start).join('.'),
+    tag: start === 0 ? undefined : rest.slice(0, start).join('.'),
+  }));
+}
+
+/** Whether the name only has names below it. Resolvers take "no such name" to deny those too (RFC 8020). */
+export function isConsulParent(labels: readonly string[], datacenter: string): boolean {
+  const local = labels.at(-1) === datacenter ? labels.slice(0, -1) : labels;
+  return /^(?:|service|addr|_[^.]+(?:\.service)?)$/.test(local.join('.'));
+}
+
+const extrasOf = onceForEach((instance: ServiceInstance) => consulExtrasOf(instance));
+
+/**
+ * Returns the instance as Consul's DNS shows it for a type of record. A warning lowers its weight, so that an overloaded instance sheds
+ * load, and the tagged addresses `lan_ipv4` and `lan_ipv6` let one instance answer for both families.
+ */
+export function consulEndpointOf(instance: ServiceInstance, type: string): ServiceInstance {
+  const { taggedAddresses, warningWeight = instance.weight } = extrasOf(instance);
+  const family = type === 'A' ? 4 : type === 'AAAA' ? 6 : undefined;
+  const tagged = family && taggedAddresses?.[`lan_ipv${family}`]?.Address;
+  const address = tagged !== undefined && isIP(tagged) === family ? tagged : instance.address;
+  const weight = instance.health === 'warning' ? warningWeight : instance.weight;
+  return address === instance.address && weight === instance.weight ? instance : { ...instance, address, weight };
 }

@@ -6,7 +6,7 @@ import { connect, Server, type Socket } from 'node:net';
 import type { DnsAnswers } from './dns-answers.js';
 import { DnsForwarder } from './dns-forwarder.js';
 import { RCODES } from './dns-message.js';
-import { DnsServer } from './dns-server.js';
+import { DnsServer } from './start-dns.js';
 import { framed } from './tcp-messages.js';
 
 const HOST = '127.0.0.1';

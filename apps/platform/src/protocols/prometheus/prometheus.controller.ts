@@ -1,7 +1,7 @@
 import { Controller, Get, Header, Req } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiProduces, ApiTags } from '../../core/openapi/api.decorators.js';
 import type { HttpRequest } from '../../transport/http/exchange.js';
-import { Serves } from '../../transport/serves.decorator.js';
+import { Serves } from '../../transport/table-controller.js';
 import { PROMETHEUS, PrometheusService } from './prometheus.service.js';
 
 /** These routes are handwritten because Prometheus expects its own text format, at a path outside of `/v1`. */

@@ -1,6 +1,6 @@
-import { expect, it } from '@jest/globals';
 import type { ServiceInstance } from '@corral/registry';
-import { targetGroupOf } from './target-group.js';
+import { expect, it } from '@jest/globals';
+import { targetGroupOf } from './prometheus.service.js';
 
 const instance: ServiceInstance = {
   service: 'web',

@@ -3,19 +3,18 @@ import { ConfigStore } from '@corral/live-config';
 import { Registry } from '@corral/registry';
 import { MeshGroups, MeshReleases, MeshServices, SecretSources } from '@corral/xds';
 import { Module, type OnApplicationShutdown } from '@nestjs/common';
+import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
-import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { ConfigModule } from '../../features/config/config.module.js';
 import { FailoverModule } from '../../features/failover/failover.module.js';
 import { IdentityModule } from '../../features/identity/identity.module.js';
 import { RegistryModule } from '../../features/registry/registry.module.js';
 import { apiControllers } from '../../transport/api-controller.js';
-import { MeshService } from './mesh.service.js';
 import { IdentitySecrets } from './identity-secrets.js';
 import { MESH_STATUS, MeshStatusService } from './mesh-status.service.js';
-import { DelayedProxies } from './delayed-proxies.js';
+import { DelayedProxies, MeshService } from './mesh.service.js';
 import { XdsGrpcController } from './xds.grpc-controller.js';
 
 /** Serves the configuration of a service mesh to its proxies, over xDS. */

@@ -9,13 +9,12 @@ import {
 } from '@corral/xds';
 import { Controller } from '@nestjs/common';
 import { Ctx, GrpcStreamCall } from '@nestjs/microservices';
-import { Ensemble } from '../../core/ensemble/ensemble.js';
-import { UNREACHABLE } from '../../core/ensemble/shared-deadlines.js';
+import { Ensemble, UNREACHABLE } from '../../core/ensemble/ensemble.js';
 import { OpenConnections } from '../../core/limits/open-connections.js';
 import { GrpcCall } from '../../transport/grpc/grpc-call.js';
 import { TokenInFirstMessage } from '../../transport/grpc/grpc.guard.js';
 import { firstMessage } from '../../transport/grpc/stream-aborts.js';
-import { Serves } from '../../transport/serves.decorator.js';
+import { Serves } from '../../transport/table-controller.js';
 import { MeshService, XDS } from './mesh.service.js';
 
 const SERVICE = 'envoy.service.discovery.v3.AggregatedDiscoveryService';

@@ -1,7 +1,7 @@
 import { onceForEach } from '@corral/serving';
 import { type CanActivate, type ExecutionContext, Injectable, SetMetadata } from '@nestjs/common';
 import { AdmissionControl } from '../../core/admission/admission-control.js';
-import { admissionOf } from '../serves.decorator.js';
+import { admissionOf } from '../table-controller.js';
 import type { GrpcCall } from './grpc-call.js';
 import { peekMessage, StreamBrokenError } from './stream-aborts.js';
 

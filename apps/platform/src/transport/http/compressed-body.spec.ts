@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { gunzipSync } from 'node:zlib';
-import { compressedBody, isCompressed } from './compressed-body.js';
+import { compressedBody, isCompressed } from './json-body.js';
 
 const large = Buffer.from('{"instances":[]}'.repeat(1_000));
 

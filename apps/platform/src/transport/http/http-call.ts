@@ -1,17 +1,20 @@
 import { CALLER_HEADER, type LongPollQuery, type Subject, waitMsOf } from '@corral/api/internal';
-import { ANONYMOUS, type Caller } from '@corral/serving';
+import { unpooled } from '@corral/client/internal';
+import { ANONYMOUS, type Caller, onceForEach } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import type { Socket } from 'node:net';
 import type { Admission, ArrivingCall } from '../../core/admission/admission-control.js';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
+import type { Feed, FeedEvent } from '../../core/feeds/feed.js';
 import type { OpenStreams } from '../../core/limits/open-streams.js';
 import type { UnreadBytes } from '../../core/limits/unread-bytes.js';
 import { type Call, type FeedState, JsonPieces, type Wait, type Watcher } from '../../core/operations/call.js';
 import { KEEPALIVE_MS, sendEvents, WatcherGoneError } from './event-stream.js';
 import { type HttpReply, type HttpRequest, pathOf } from './exchange.js';
-import { waitForChange } from './long-poll.js';
+import { compressedBody, isCompressed } from './json-body.js';
 import { endDeferred, isDeferred, showProgress } from './preferences.js';
-import { answerOf, sendJson, sendPieces, sendState } from './send-state.js';
+import { endInSlices, isShared } from './sliced-sink.js';
+import { COUNTED_BYTES_MIN } from './unread-answers.js';
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -192,4 +195,114 @@ export class HttpCall implements Call, ArrivingCall {
     else if (result === undefined) void this.#reply.send();
     else sendJson(this.#reply, Buffer.isBuffer(result) ? result : JSON.stringify(result), this.#isStale);
   }
+}
+
+// Long polls, for clients that cannot read a stream.
+
+/** The parameters of one long poll. */
+interface LongPoll {
+  /** The revision that the caller has. */
+  readonly index: string;
+  readonly waitMs: number;
+  /** Sends the answer. It is called synchronously by the change that ends the wait. */
+  readonly answer: (() => void) | undefined;
+  /** Gets a function that ends the wait as if its time were over. */
+  readonly onWaiting?: ((end: () => void) => void) | undefined;
+}
+
+/** Waits until the feed, which is ready, is past the caller's index or the time is over. Rejects when the caller is gone. */
+export function waitForChange(
+  feed: Feed,
+  { index, waitMs, answer, onWaiting }: LongPoll,
+  { call, raw }: HttpReply,
+  streams: OpenStreams,
+): Promise<void> {
+  if (feed.since(index).length > 0) return Promise.resolve();
+  return new Promise((resolve, reject) => {
+    const end = (reason?: Error): void => {
+      call.clock.clearTimeout(timer);
+      raw.off('close', gone);
+      stop();
+      stream.leave();
+      if (reason === undefined) resolve();
+      else reject(reason);
+    };
+    const changed = (): void => {
+      try {
+        answer?.();
+        end();
+      } catch (error) {
+        // The error ends only this poll, because the change has other listeners to notify.
+        end(error as Error);
+      }
+    };
+    const gone = (): void => end(new WatcherGoneError());
+    const stream = streams.enter(call, end);
+    const timer = call.clock.setTimeout(end, waitMs);
+    let stop = (): void => undefined;
+    raw.on('close', gone);
+    stop = feed.onChange({ changed, ended: end });
+    onWaiting?.(end);
+  });
+}
+
+/** A state, serialized as the body of a response. */
+interface StateAnswer {
+  readonly revision: string;
+  /** The JSON. A `Buffer` is shared by all callers that get the same answer, while a string is encoded for each. */
+  readonly body: Buffer | string;
+}
+
+const JSON_TYPE = 'application/json; charset=utf-8';
+const STATE_HEADERS = Object.entries({
+  'Content-Type': JSON_TYPE,
+  'Cache-Control': 'no-store',
+  Vary: 'Accept-Encoding',
+}).flat();
+
+/** Returns the answer for an event, which is encoded only once. */
+export const answerOf = onceForEach(({ revision, text }: FeedEvent): StateAnswer => ({
+  revision,
+  body: unpooled(Buffer.from(text)),
+}));
+
+/**
+ * Answers with a state that is serialized already. While the ensemble is unreachable, the last known state is served and marked as stale.
+ * The response bypasses Fastify, whose hooks have nothing to do here, because a thousand long polls may end at once.
+ */
+function sendState(reply: HttpReply, { revision, body }: StateAnswer, isCurrent: boolean): void {
+  const headers = ['X-Request-Id', reply.request.id, 'X-Corral-Index', revision].concat(STATE_HEADERS);
+  if (!isCurrent) headers.push('X-Corral-Stale', 'true');
+  reply.hijack();
+  if (!isCompressed(body, reply.request.headers['accept-encoding'])) return end(reply, headers, body);
+  headers.push('Content-Encoding', 'gzip');
+  compressedBody(body).then(
+    (bytes) => end(reply, headers, bytes),
+    () => reply.raw.destroy(),
+  );
+}
+
+/**
+ * Answers with JSON. A short body goes past Fastify, whose hooks have nothing to do for it and would take a tenth of a heartbeat's time.
+ * `hasHeaders` says that the reply has headers of its own, which only Fastify sends.
+ */
+function sendJson(reply: HttpReply, json: Buffer | string, hasHeaders: boolean): void {
+  if (hasHeaders || json.length >= COUNTED_BYTES_MIN) void reply.type(JSON_TYPE).send(json);
+  else end(reply.hijack(), ['X-Request-Id', reply.request.id, 'Content-Type', JSON_TYPE], json);
+}
+
+function sendPieces(reply: HttpReply, { onSent, pieces }: JsonPieces): void {
+  const { call, raw, request } = reply.hijack();
+  if (raw.destroyed) return onSent();
+  const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
+  raw.once('close', onSent);
+  raw.writeHead(raw.statusCode, { 'X-Request-Id': request.id, 'Content-Type': JSON_TYPE, 'Content-Length': length });
+  endInSlices(raw, call.socket, call.unread, pieces);
+}
+
+function end({ call, raw }: HttpReply, headers: string[], body: Buffer | string): void {
+  headers.push('Content-Length', String(Buffer.byteLength(body)));
+  raw.writeHead(raw.statusCode, headers);
+  if (isShared(body)) endInSlices(raw, call.socket, call.unread, [body]);
+  else raw.end(body);
 }

@@ -11,8 +11,7 @@ import {
 } from '../../core/openapi/api.decorators.js';
 import type { ApiService } from '../../core/operations/api.service.js';
 import type { FeedState } from '../../core/operations/call.js';
-import { Serves } from '../serves.decorator.js';
-import { type Handler, tableController } from '../table-controller.js';
+import { type Handler, Serves, tableController } from '../table-controller.js';
 import type { HttpReply } from './exchange.js';
 import type { HttpCall } from './http-call.js';
 import { RespondsWithEvents, RespondsWithResult, RespondsWithState } from './openapi/response.decorators.js';

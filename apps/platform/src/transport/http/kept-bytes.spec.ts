@@ -1,7 +1,7 @@
 import { onceForEach } from '@corral/serving';
 import { describe, expect, it } from '@jest/globals';
-import { compressedBody } from './compressed-body.js';
-import { answerOf } from './send-state.js';
+import { answerOf } from './http-call.js';
+import { compressedBody } from './json-body.js';
 
 describe('bytes that are kept for many callers hold no other memory', () => {
   it('an encoded event', () => {

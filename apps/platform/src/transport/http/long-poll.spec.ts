@@ -5,7 +5,7 @@ import { EventEmitter } from 'node:events';
 import { StateFeed } from '../../core/feeds/state-feed.js';
 import { OpenStreams } from '../../core/limits/open-streams.js';
 import type { HttpReply } from './exchange.js';
-import { waitForChange } from './long-poll.js';
+import { waitForChange } from './http-call.js';
 
 class Revisions extends StateFeed {
   change(revision: string): void {

@@ -1,7 +1,6 @@
 /** The preferences (RFC 7240) that Corral's clients send. A client that sends none is not affected. */
 import { ProblemError } from '@corral/api';
-import type { Ensemble } from '../../core/ensemble/ensemble.js';
-import { UNREACHABLE } from '../../core/ensemble/shared-deadlines.js';
+import { type Ensemble, UNREACHABLE } from '../../core/ensemble/ensemble.js';
 import type { HttpReply } from './exchange.js';
 
 export const CURRENT = 'corral-current';

@@ -2,12 +2,12 @@ import { ProblemError } from '@corral/api';
 import { type ArgumentsHost, Catch, type ExceptionFilter, HttpException, Inject } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';
-import { notRouted } from '../../core/errors/edge-problems.js';
-import { problemOf } from '../../core/errors/problem-of.js';
+import { notRouted, problemOf } from '../../core/errors/problem-of.js';
+import { PLATFORM_VERSION } from '../../core/version.js';
 import { WatcherGoneError } from './event-stream.js';
 import { type HttpReply, type HttpRequest, pathOf } from './exchange.js';
+import { endDeferred, isDeferred } from './preferences.js';
 import { RouteTable } from './route-table.js';
-import { sendProblem } from './send-problem.js';
 
 /** Turns whatever was thrown into a problem document. */
 @Catch()
@@ -47,4 +47,22 @@ export class ProblemFilter implements ExceptionFilter {
 function tooLarge({ routeOptions }: HttpRequest): ProblemError {
   const message = `must have at most ${routeOptions.bodyLimit} bytes`;
   return new ProblemError('too-large', `the body ${message}`, { errors: [{ field: 'body', message }] });
+}
+
+/** Answers with a problem document; a reply that has begun can only be cut off. */
+export function sendProblem(reply: HttpReply, problem: ProblemError): void {
+  reply.request.problem = problem.kind;
+  if (isDeferred(reply))
+    return endDeferred(reply, problem.status, JSON.stringify(problem.toDocument(reply.request.id)));
+  if (reply.raw.headersSent) {
+    reply.raw.destroy();
+    return;
+  }
+  void reply
+    .code(problem.status)
+    .headers(problem.extras.headers ?? {})
+    .header('Content-Type', 'application/problem+json; charset=utf-8')
+    .header('Cache-Control', 'no-store')
+    .header('X-Corral-Version', PLATFORM_VERSION)
+    .send(JSON.stringify(problem.toDocument(reply.request.id)));
 }

@@ -14,8 +14,8 @@ import type { HttpReply, HttpRequest } from './exchange.js';
 import { HttpCall } from './http-call.js';
 import { checkBodyType } from './json-body.js';
 import { checkCurrent } from './preferences.js';
+import { sendProblem } from './problem.filter.js';
 import { RequestRecords } from './request-records.js';
-import { sendProblem } from './send-problem.js';
 
 /** The documentation and the console have no controllers, and need no token. */
 const DOCS_ROUTES = /^\/(docs(\/|$)|openapi\.json$)/;

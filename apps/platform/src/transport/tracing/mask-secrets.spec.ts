@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { maskSecrets } from './mask-secrets.js';
+import { maskSecrets } from './open-tracing.js';
 
 it('shows no id of a lease in a span, neither in its path nor in its error', () => {
   const exported: unknown[] = [];

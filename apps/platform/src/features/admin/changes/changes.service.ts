@@ -1,4 +1,4 @@
-import { anyGrant, type Feature, inBatches, type Operation } from '@corral/api/internal';
+import { anyGrant, type Feature, FromDigits, inBatches, IntegerField, type Operation } from '@corral/api/internal';
 import { Failover, type Transition } from '@corral/failover';
 import { EventLog, Journal } from '@corral/recipes/internal';
 import type { ServiceInstance } from '@corral/registry';
@@ -8,10 +8,24 @@ import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call } from '../../../core/operations/call.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
-import { accessSubjectOf, readableBy } from '../../events/event-access.js';
+import { accessSubjectOf, readableBy } from '../../events/events.service.js';
 import type { ChangeList, ChangeView } from '../responses.js';
-import { ChangesQuery } from './dto/changes.query.js';
 import { INSTANCE_KINDS, instanceChanges, registrationChange, Registrations } from './registrations.js';
+
+const LIMIT_MAX = 100;
+
+/** How much of the recent past is asked for. */
+class ChangesQuery {
+  @FromDigits()
+  @IntegerField({
+    description: 'Maximum number of results. Default: 20',
+    optional: true,
+    min: 1,
+    max: LIMIT_MAX,
+    example: 20,
+  })
+  readonly limit?: number;
+}
 
 const LIMIT_DEFAULT = 20;
 /** Callers that ask within this time share an answer. */

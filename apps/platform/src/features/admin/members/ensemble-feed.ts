@@ -1,8 +1,7 @@
 import type { HostClock } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';
-import { RefreshedFeeds } from '../../../core/feeds/refreshed-feeds.js';
+import { RefreshedFeed, RefreshedFeeds } from '../../../core/feeds/refreshed-feeds.js';
 import type { EnsembleView } from '../responses.js';
 import { EnsembleSurvey, viewsOf } from './ensemble-survey.js';
 

@@ -1,8 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { viewsOf } from './ensemble-survey.js';
+import { Series } from './ensemble-sampler.js';
+import { lagBehind, readServerReport, viewsOf } from './ensemble-survey.js';
 import { memberAddresses } from './member-addresses.js';
-import { Series } from './series.js';
-import { lagBehind, readServerReport } from './server-report.js';
 
 const SRVR = `Zookeeper version: 3.9.3-c26634f34490bb0ea7a09cc51e05ede3b4e320ee, built on 2024-10-17 23:21 UTC
 Latency min/avg/max: 0/0.5429/18

@@ -1,16 +1,133 @@
+import type { TimelineEvent } from '@corral/api';
 import { anyGrant, type Feature, type Nothing, type Operation, theService } from '@corral/api/internal';
 import { EventLog } from '@corral/recipes/internal';
+import { type ServiceInstance, servingOf } from '@corral/registry';
 import { mayDo, readable } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { sharedRead } from '../../../core/feeds/shared-read.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call } from '../../../core/operations/call.js';
-import { stateOf } from '../../registry/history/instance-state.js';
 import { ServiceHistories } from '../../registry/history/service-histories.js';
+import { stateOf } from '../../registry/history/service-history.js';
 import type { ConditionList, DepartureList, HostList, ServiceCondition, ServiceDepartures } from '../responses.js';
-import { DepartureTally, TALLIED_KINDS } from './departure-tally.js';
-import { conditionOf, type ServiceFacts } from './service-condition.js';
+
+// Decides what is wrong with a service. Every page, list and metric uses this one rule, so that they cannot disagree. It does no I/O.
+
+/** A new instance is not ready until its check has passed, which is no problem while others serve. */
+const START_MS = 15_000;
+/** The timeline tells within this time whether the last instance has left or was lost. */
+const RECORD_MS = 5000;
+const HOSTS_NAMED_MAX = 3;
+const TROUBLES = { failing: 'failing', 'not-ready': 'not ready' } as const;
+
+interface ServiceFacts extends Partial<ServiceDepartures> {
+  readonly service: string;
+  readonly instances: readonly ServiceInstance[];
+  readonly changedAtMs: number;
+}
+
+/** Returns `undefined` if the service serves, and all its instances do what they are meant to. */
+export function conditionOf(facts: ServiceFacts, nowMs: number): ServiceCondition | undefined {
+  const { changedAtMs, hosts = [], instances, isStopped = false, lost = 0, service } = facts;
+  const preservedCount = instances.filter(({ preserved }) => preserved === true).length;
+  const present = instances.filter(({ preserved }) => preserved !== true);
+  const idle = present.flatMap((instance) => {
+    const serving = servingOf(instance);
+    return serving.isServing ? [] : { ...serving, isNew: nowMs - instance.registeredAtMs < START_MS };
+  });
+  const isServed = idle.length < present.length;
+  if (instances.length === 0 && lost === 0) {
+    if (isStopped || nowMs - changedAtMs < RECORD_MS) return { service, state: 'idle', text: 'stopped' };
+  } else if (
+    !isServed &&
+    lost + preservedCount === 0 &&
+    idle.every(({ cause }) => ['drained', 'stopping'].includes(cause))
+  )
+    return { service, state: 'idle', text: 'drained' };
+  const parts = Object.entries(TROUBLES).flatMap(([trouble, word]) => {
+    const found = idle.filter(({ cause, isNew }) => cause === trouble && !(isNew && isServed && cause === 'not-ready'));
+    return found.length === 0 ? [] : `${found.length} ${word}${detailIn(found[0]!.reason)}`;
+  });
+  if (preservedCount > 0) parts.push(`${preservedCount} guarded`);
+  const where = hosts.length > HOSTS_NAMED_MAX ? `${hosts.length} hosts` : hosts.join(', ');
+  if (lost > 0) parts.push(`${lost} lost${where && ` on ${where}`}`);
+  if (isServed) return parts.length === 0 ? undefined : { service, state: 'degraded', text: parts.join(', ') };
+  const hasNoWeight = idle.some(({ cause }) => cause === 'no-weight');
+  const lack =
+    instances.length === 0 ? 'no instances' : hasNoWeight ? 'no healthy instance has a weight' : 'no healthy instance';
+  return { service, state: 'unserved', text: [lack, ...parts].join(', ') };
+}
+
+/** A reason repeats its cause before a colon. */
+const detailIn = (reason: string): string =>
+  reason.replace(/^[^:]*(?:: (.*))?$/su, (_all, detail?: string) => (detail ? ` (${detail})` : ''));
+
+/** So long a lost instance without a successor is a problem. */
+const LOSS_MS = 900_000;
+/** A supervisor restarts a process at once, while its loss is declared only when its lease has run out, about this much later. */
+const DECLARED_AFTER_MS = 16_000;
+const ARRIVALS_MAX = 100;
+const SERVICES_MAX = 20_000;
+
+interface Tally {
+  /** By instance, the oldest first. */
+  readonly losses: Map<string | undefined, TimelineEvent>;
+  /** The recent registrations that have not taken the place of an instance yet. */
+  arrivals: TimelineEvent[];
+  lastKind: TimelineEvent['kind'];
+}
+
+const TALLIED_KINDS = ['registered', 'left', 'lost', 'replaced', 'revoked', 'gone'].map(
+  (what) => `instance.${what}`,
+);
+
+/** Tells services that were stopped from those that lost instances. Pure. */
+export class DepartureTally {
+  /** The one that changed last is last. */
+  readonly #services = new Map<string, Tally>();
+
+  take(event: TimelineEvent): void {
+    const { kind, process, subject } = event;
+    if (subject.kind !== 'service') return;
+    const tally: Tally = this.#services.get(subject.name) ?? { losses: new Map(), arrivals: [], lastKind: kind };
+    const { losses } = tally;
+    forgetBefore(tally, event.atMs - LOSS_MS);
+    const recent = tally.arrivals.filter(({ atMs }) => event.atMs - atMs < DECLARED_AFTER_MS).slice(-ARRIVALS_MAX);
+    if (kind === 'instance.lost' || kind === 'instance.left') {
+      // Instances that have started together with this one are its siblings, and no successors.
+      const isYoung = recent.some((each) => each.process === process);
+      const successor = recent.find((each) => !isYoung && (kind === 'instance.left' || each.host === event.host));
+      if (kind === 'instance.lost' && successor === undefined) losses.set(process, event);
+      tally.arrivals = recent.filter((each) => each !== successor && each.process !== process);
+    } else if (kind === 'instance.registered' && tally.lastKind !== 'instance.replaced') {
+      // A successor may have another id.
+      if (!losses.delete(process) && !losses.delete(losses.keys().next().value)) tally.arrivals = [...recent, event];
+    }
+    tally.lastKind = kind;
+    this.#services.delete(subject.name);
+    this.#services.set(subject.name, tally);
+    if (this.#services.size > SERVICES_MAX) this.#services.delete(this.#services.keys().next().value!);
+  }
+
+  at(nowMs: number): ServiceDepartures[] {
+    return [...this.#services].flatMap(([service, tally]) => {
+      forgetBefore(tally, nowMs - LOSS_MS);
+      const lost = tally.losses.size;
+      const isStopped = lost === 0 && tally.lastKind === 'instance.left';
+      if (lost === 0 && !isStopped) return [];
+      const hosts = new Set([...tally.losses.values()].flatMap(({ host }) => host ?? []));
+      return [{ service, lost, hosts: [...hosts].sort(), isStopped }];
+    });
+  }
+}
+
+function forgetBefore({ losses }: Tally, sinceMs: number): void {
+  for (const [id, { atMs }] of losses) {
+    if (atMs >= sinceMs) return;
+    losses.delete(id);
+  }
+}
 
 const SHARED_MS = 1_000;
 const PAGE_SIZE = 10_000;

@@ -1,15 +1,32 @@
-import { anyGrant, DEFAULTS, type Feature, type Nothing, type Operation, theNamespace } from '@corral/api/internal';
+import {
+  anyGrant,
+  DEFAULTS,
+  type Feature,
+  type Nothing,
+  type Operation,
+  TextField,
+  theNamespace,
+} from '@corral/api/internal';
 import { type Caller, mayDo, readable } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call } from '../../../core/operations/call.js';
 import { ScopeSummaries, type ScopeSummary } from '../../config/scope-summaries.js';
-import { accessSubjectOf } from '../../events/event-access.js';
+import { accessSubjectOf } from '../../events/events.service.js';
 import { ServiceHistories } from '../../registry/history/service-histories.js';
 import type { ApplicationSummaries, ProblemList, SearchMatch, SearchMatches } from '../responses.js';
-import { SearchQuery } from './dto/search.query.js';
 import { Problems } from './problems.js';
+
+class SearchQuery {
+  @TextField({
+    description: 'Part of a name, an instance id or an address. Case is ignored',
+    optional: true,
+    max: 256,
+    example: 'pricing',
+  })
+  readonly text?: string;
+}
 
 const MATCHES_MAX = 10;
 

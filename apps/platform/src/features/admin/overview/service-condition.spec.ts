@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { DepartureTally } from './departure-tally.js';
-import { conditionOf } from './service-condition.js';
+import { conditionOf, DepartureTally } from './fleet.service.js';
 
 const NOW_MS = 1_000_000;
 const up = { status: 'UP', weight: 1, registeredAtMs: 0, metadata: {} };

@@ -1,9 +1,11 @@
-import { Client } from '@corral/client';
+import { Client, type ClientOptions } from '@corral/client';
+import { sendFourLetterWord } from '@corral/net';
 import { silentLogger } from '@corral/primitives';
 import { FeedPool } from '@corral/serving';
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { Host } from '../../../core/host/host.js';
+import type { MemberAnswer } from '../members/ensemble-survey.js';
 
 const CLIENTS_MAX = 100;
 const IDLE_MS = 60_000;
@@ -47,4 +49,17 @@ export class MemberClients implements OnApplicationShutdown {
 function chrootOf({ options: { connect } }: Ensemble): string {
   const slash = connect.indexOf('/');
   return slash < 0 ? '' : connect.slice(slash);
+}
+
+/** Whether a member answers the requests that only Corral has. */
+export function isCorral({ report }: MemberAnswer): boolean {
+  return report?.version.startsWith('Corral') === true;
+}
+
+/** What a member of Apache ZooKeeper answers to a four-letter word. @throws Error that says what would help */
+export async function askWord({ host, port }: MemberAnswer, word: string, { tls }: ClientOptions): Promise<string> {
+  const answer = await sendFourLetterWord(host, port ?? 0, word, typeof tls === 'function' ? tls() : tls);
+  if (answer.kind === 'silent') throw new Error(`does not answer: ${answer.reason}`);
+  if (!/whitelist/.test(answer.text)) return answer.text;
+  throw new Error(`does not allow the word ${word}; add it to 4lw.commands.whitelist`);
 }

@@ -1,5 +1,14 @@
 import { ProblemError } from '@corral/api';
-import { everything, type Feature, namesBelow, type Operation } from '@corral/api/internal';
+import {
+  everything,
+  type Feature,
+  FromDigits,
+  IntegerField,
+  MustBe,
+  namesBelow,
+  type Operation,
+  TextField,
+} from '@corral/api/internal';
 import { UnknownSessionError } from '@corral/client';
 import { endSession, readSessions } from '@corral/client/internal';
 import { formatSessionId, sessionIdOf } from '@corral/primitives';
@@ -9,11 +18,61 @@ import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import { addressOf, EnsembleSurvey, type MemberAnswer } from '../members/ensemble-survey.js';
 import type { SessionPage, SessionView } from '../responses.js';
-import { SESSION_ID, SESSION_ID_RULE, SessionsQuery } from './dto/sessions.query.js';
-import { MemberClients } from './member-clients.js';
-import { askWord, isCorral } from './member-words.js';
-import { type MemberPage, mergePages } from './merge-pages.js';
+import { askWord, isCorral, MemberClients } from './member-clients.js';
 import { readConnections, readDump } from './session-words.js';
+
+/** What one member tells of the sessions of the ensemble, or why it does not. */
+type MemberPage =
+  | { readonly address: string; readonly total: number; readonly sessions: readonly SessionView[] }
+  | { readonly address: string; readonly problem: string };
+
+const byId = (a: SessionView, b: SessionView): number => (BigInt(a.id) < BigInt(b.id) ? -1 : 1);
+
+/** Every member knows all sessions, and only one of them how a client is connected. */
+export function mergePages(
+  pages: readonly MemberPage[],
+  { after, limit }: { readonly after: string; readonly limit: number },
+): SessionPage {
+  const sessions = new Map<string, SessionView>();
+  let total = 0;
+  for (const page of pages) {
+    if ('problem' in page) continue;
+    total = Math.max(total, page.total);
+    for (const session of page.sessions) {
+      const known = sessions.get(session.id);
+      const timeoutMs = session.timeoutMs || (known?.timeoutMs ?? 0);
+      if (known?.connection === undefined) sessions.set(session.id, { ...session, timeoutMs });
+    }
+  }
+  const next = [...sessions.values()].filter(({ id }) => BigInt(id) > BigInt(after)).sort(byId);
+  return { total, sessions: next.slice(0, limit), silent: pages.filter((page) => 'problem' in page) };
+}
+
+const SESSION_ID = /^0x[0-9a-f]{1,16}$/;
+const SESSION_ID_RULE = 'must be the id of a session, such as 0x10000abcd0000';
+
+/** Names a part of the sessions. */
+class SessionsQuery {
+  @MustBe((value) => typeof value === 'string' && SESSION_ID.test(value), SESSION_ID_RULE)
+  @TextField({
+    description: 'Only sessions after this id',
+    optional: true,
+    min: 3,
+    max: 18,
+    example: '0x10000abcd0000',
+  })
+  readonly after?: string;
+
+  @FromDigits()
+  @IntegerField({
+    description: 'Maximum number of results. Default: 100',
+    optional: true,
+    min: 1,
+    max: 1_000,
+    example: 100,
+  })
+  readonly limit?: number;
+}
 
 /** The page of sessions that a caller asks for. */
 export interface SessionRange {

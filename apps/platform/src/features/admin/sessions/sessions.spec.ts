@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { mergePages } from './merge-pages.js';
 import { readConnections, readDump, readWatchersOf } from './session-words.js';
+import { mergePages } from './session.service.js';
 
 const CONS = ` /127.0.0.1:40112[1](queued=0,recved=7,sent=8,sid=0x100000a,lop=PING,est=1700000000000,to=10000,lcxid=0x1,lzxid=0x5,lresp=9,llat=0,minlat=0,avglat=1,maxlat=12)
  /127.0.0.1:40113[0](queued=0,recved=1,sent=0)

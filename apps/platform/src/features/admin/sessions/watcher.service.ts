@@ -7,9 +7,8 @@ import { ApiService, type Served } from '../../../core/operations/api.service.js
 import { checkReadable } from '../../../core/security/private-paths.js';
 import { addressOf, EnsembleSurvey, type MemberAnswer } from '../members/ensemble-survey.js';
 import type { SilentMember, WatcherList } from '../responses.js';
-import { PathQuery } from '../znodes/dto/znode.dto.js';
-import { MemberClients } from './member-clients.js';
-import { askWord, isCorral } from './member-words.js';
+import { PathQuery } from '../znodes/znodes.table.js';
+import { askWord, isCorral, MemberClients } from './member-clients.js';
 import { readWatchersOf } from './session-words.js';
 
 type MemberWatchers = Omit<WatcherList, 'silent'> | SilentMember;

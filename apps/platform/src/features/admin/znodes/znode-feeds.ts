@@ -5,8 +5,7 @@ import { formatSessionId, formatZxid } from '@corral/primitives';
 import { Injectable } from '@nestjs/common';
 import { isUtf8 } from 'node:buffer';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';
-import { RefreshedFeeds } from '../../../core/feeds/refreshed-feeds.js';
+import { RefreshedFeed, RefreshedFeeds } from '../../../core/feeds/refreshed-feeds.js';
 import type { ZnodeStat, ZnodeState } from '../responses.js';
 
 /** Follows one path, whether or not a znode exists there. */

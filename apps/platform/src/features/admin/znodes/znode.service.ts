@@ -1,6 +1,8 @@
 import { ProblemError } from '@corral/api';
 import { invalidField } from '@corral/api/internal';
-import { BadVersionError, NodeExistsError, NoNodeError, NotEmptyError } from '@corral/client';
+import { BadVersionError, type Client, NodeExistsError, NoNodeError, NotEmptyError } from '@corral/client';
+import { noneIfMissing } from '@corral/client/internal';
+import { childPath } from '@corral/model';
 import { Journal } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
@@ -8,10 +10,16 @@ import { ApiService, type Served, type ServedCall } from '../../../core/operatio
 import { checkDeletable, checkReadable } from '../../../core/security/private-paths.js';
 import type { DescendantCount, WrittenZnode } from '../responses.js';
 import { ChildPages } from './child-pages.js';
-import { countBelow } from './count-below.js';
-import type { CreateZnodeDto, DeleteQuery, PathQuery, SetZnodeDto, ZnodeDataDto } from './dto/znode.dto.js';
 import { ZnodeFeeds } from './znode-feeds.js';
-import { type ZnodeOperations, ZNODES } from './znodes.table.js';
+import {
+  type CreateZnodeDto,
+  type DeleteQuery,
+  type PathQuery,
+  type SetZnodeDto,
+  type ZnodeDataDto,
+  type ZnodeOperations,
+  ZNODES,
+} from './znodes.table.js';
 
 /** The deadline for counting and deleting, which may involve many znodes. */
 const LONG_MS_MAX = 60_000;
@@ -129,4 +137,25 @@ function asProblem(path: string): (error: unknown) => never {
     }
     throw error;
   };
+}
+
+/** Other clients get their turn between so many requests. */
+const UNDER_WAY_MAX = 200;
+
+/**
+ * How many znodes are below a path. The protocol has a request for it, but that keeps a member from everything else while it counts: with 100,000
+ * znodes for a second.
+ */
+async function countBelow(client: Client, path: string, signal: AbortSignal): Promise<number> {
+  let count = 0;
+  const open = (await client.children(path, { signal }).catch(noneIfMissing)).map((name) => childPath(path, name));
+  while (open.length > 0) {
+    const parents = open.splice(-UNDER_WAY_MAX);
+    count += parents.length;
+    const lists = await Promise.all(parents.map((parent) => client.children(parent, { signal }).catch(noneIfMissing)));
+    lists.forEach((names, i) => {
+      for (const name of names) open.push(childPath(parents[i]!, name));
+    });
+  }
+  return count;
 }

@@ -3,11 +3,15 @@ import {
   type Actor,
   DEFAULTS,
   type Feature,
+  FlagField,
   NAME,
+  NameField,
+  NamesField,
   NAMESPACE_PATH,
   type NamespaceRef,
   onBehalfOf,
   type Operation,
+  TextField,
   theNamespace,
 } from '@corral/api/internal';
 import { SpringImport, SpringView, type SpringWriteResult } from '@corral/importers';
@@ -18,7 +22,35 @@ import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
 import { ConfigFeeds } from '../subscriptions/config-feeds.js';
-import { SpringImportDto } from './spring-import.dto.js';
+
+const APPLICATIONS_MAX = 1000;
+
+/** What is taken over from Spring's layout; everything, when nothing is said. */
+class SpringImportDto {
+  @NamesField({ description: 'Only these applications', optional: true, max: APPLICATIONS_MAX, example: ['cart'] })
+  readonly applications?: string[];
+
+  @FlagField({
+    description: 'With applications: also import the shared context, which is otherwise always imported',
+    optional: true,
+  })
+  readonly defaults?: boolean;
+
+  @NameField({ description: 'Name of the imported documents. Default: spring', optional: true })
+  readonly document?: string;
+
+  @TextField({
+    description: 'Author, recorded in addition to the token name',
+    optional: true,
+    min: 1,
+    max: 256,
+    example: 'ada',
+  })
+  readonly author?: string;
+
+  @TextField({ description: 'Reason', optional: true, max: 2048 })
+  readonly comment?: string;
+}
 
 /** The deadline for examining or importing all applications of a namespace. */
 const ANSWER_MS_MAX = 60_000;

@@ -11,8 +11,7 @@ import { Listeners } from '@corral/primitives';
 import type { ConfigListener, ServedConfig } from '@corral/serving';
 import { unlessAborted } from '@corral/timing';
 import type { FeedEvent } from '../../../core/feeds/feed.js';
-import { ConfigFeed } from './config-feed.js';
-import { effectiveDocument } from './effective-document.js';
+import { ConfigFeed, effectiveDocument } from './config-feed.js';
 import type { SharedEvents } from './shared-events.js';
 
 /** A feed with the row of the `ConfigTable` that drives it. All readers who are to see the same releases share one. */

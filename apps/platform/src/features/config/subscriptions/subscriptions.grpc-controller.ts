@@ -1,14 +1,19 @@
-import { CONFIG } from '@corral/api/internal';
+import { ProblemError } from '@corral/api';
+import { CONFIG, invalidField, validateMessage } from '@corral/api/internal';
+import { onAbort, unlessAborted } from '@corral/timing';
 import { Controller } from '@nestjs/common';
 import { Ctx, GrpcMethod, GrpcStreamCall } from '@nestjs/microservices';
-import type { FeedEvent } from '../../../core/feeds/feed.js';
+import { type FeedEvent, sendFeed } from '../../../core/feeds/feed.js';
+import type { OpenStream } from '../../../core/limits/open-streams.js';
+import type { Watcher } from '../../../core/operations/call.js';
 import { GrpcCall } from '../../../transport/grpc/grpc-call.js';
 import { Message } from '../../../transport/grpc/message.decorator.js';
-import { Serves } from '../../../transport/serves.decorator.js';
+import { firstMessage, messagesOf, StreamBrokenError } from '../../../transport/grpc/stream-aborts.js';
+import { Serves } from '../../../transport/table-controller.js';
 import type * as proto from '../dto/config.proto-types.js';
-import { effectiveMessageOf } from './config-messages.js';
-import { ConfigWatchInput, TargetInput } from './inputs.js';
-import { serveSubscription } from './subscription-stream.js';
+import { effectiveMessageOf, questionMessageOf } from './config-messages.js';
+import { checkSubscriber } from './hosted-watch.js';
+import { AppliedInput, ConfigWatchInput, SubscribeInput, TargetInput } from './inputs.js';
 import { SubscriptionsService } from './subscriptions.service.js';
 import { SUBSCRIPTIONS } from './subscriptions.table.js';
 
@@ -37,4 +42,45 @@ export class SubscriptionsGrpcController {
   subscribe(@Ctx() call: GrpcCall): Promise<void> {
     return call.whileOpen((open) => serveSubscription(call, open, this.config));
   }
+}
+
+/**
+ * Serves a subscriber over gRPC. The subscriber receives configurations, acknowledges or rejects them, and leaves by closing its side of
+ * the stream.
+ */
+async function serveSubscription(call: GrpcCall, open: OpenStream, config: SubscriptionsService): Promise<void> {
+  const { signal } = open;
+  const messages = messagesOf(call.stream);
+  const first = await firstMessage(messages, signal);
+  if (first.done === true) return;
+  const { answersQuestions, host, incarnation, revision, target } = validateMessage(SubscribeInput, first.value);
+  checkSubscriber(target.instance, 'target.instance');
+  const subscriber = { ...target, incarnation };
+  const receiveAcknowledgements = async (): Promise<void> => {
+    for (;;) {
+      const next = await unlessAborted(messages.next(), signal);
+      if (next.done === true) return config.run(call, 'leave', subscriber);
+      call.limit();
+      // An acknowledgement waits for the end of an outage, because its failure would end a stream that still serves the last configuration.
+      await call.untilConnected(signal);
+      await config.run(call, 'acknowledge', { ...subscriber, ...validateMessage(AppliedInput, next.value).applied });
+    }
+  };
+  const follow: Watcher['follow'] = async (feed, options) => {
+    // The subscriber's record is lost with the session. Ending the stream makes the subscriber reconnect and report its state again.
+    const stopListening = onAbort(options?.until, () =>
+      open.abort(new ProblemError('ensemble-away', 'the session with the ensemble was lost; subscribe again')),
+    );
+    const encode = (event: FeedEvent): object =>
+      questionMessageOf(event) ?? effectiveMessageOf({ event, isCurrent: !call.isStale });
+    const sent = sendFeed(feed, call.stream, { from: undefined, encode, signal });
+    await Promise.race([sent, receiveAcknowledgements()]).finally(() => {
+      stopListening();
+      open.abort(new StreamBrokenError());
+    });
+  };
+  const watcher = { revision, follow };
+  if (answersQuestions !== true) return config.run(call, 'watch', { ...subscriber, host, acknowledge: true }, watcher);
+  if (incarnation === undefined) throw invalidField('incarnation', 'is missing: answers_questions requires it');
+  return config.run(call, 'subscribe', { ...subscriber, incarnation, host }, watcher);
 }

@@ -17,10 +17,8 @@ import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import type { Feed, FeedEvent } from '../../../core/feeds/feed.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call, FeedState, Wait, Watcher } from '../../../core/operations/call.js';
-import { type ConfigFeed, eventOf } from './config-feed.js';
+import { ConfigFeed, effectiveDocument, eventOf } from './config-feed.js';
 import { ConfigFeeds, type FeedTarget } from './config-feeds.js';
-import { effectiveDocument } from './effective-document.js';
-import { FallbackFeed } from './fallback-feed.js';
 import { checkSubscriber, instanceOf, resumeFrom } from './hosted-watch.js';
 import type { AcknowledgementDto, EffectiveQuery, SubscriberQuery } from './inputs.js';
 import { MissedStarts } from './missed-starts.js';
@@ -294,4 +292,21 @@ function subscriberOf(
   { caller }: Call,
 ): SessionlessSubscriber {
   return { instanceId: instance, profiles, incarnation, owner: ownerOf(caller) };
+}
+
+/** The feed of one new subscriber. It shows a fallback, and follows the shared feed from its next change or `catchUp` on. */
+class FallbackFeed extends ConfigFeed {
+  readonly #shared: ConfigFeed;
+  readonly close: () => void;
+
+  constructor(fallback: ConfigSnapshot, shared: ConfigFeed) {
+    super();
+    this.#shared = shared;
+    this.accept(fallback);
+    this.close = shared.onChange({ changed: () => this.catchUp(), ended: (reason) => this.end(reason) });
+  }
+
+  catchUp(): void {
+    this.put(this.#shared.event!);
+  }
 }

@@ -1,7 +1,7 @@
 import { inBatches } from '@corral/api/internal';
 import { type Client, type MultiOperation, ops } from '@corral/client';
 import { undefinedIfMissing } from '@corral/client/internal';
-import { encodeRecord, newerRecordError } from '@corral/primitives';
+import { ELECTIONS_UNSEEN_MAX, encodeRecord, epochOf, newerRecordError, type Zxid } from '@corral/primitives';
 import {
   decodeLogHead,
   EVENT_PATHS,
@@ -14,7 +14,6 @@ import {
 } from '@corral/recipes/internal';
 import type { InboxFact } from '../sources/journal-sources.js';
 import { Checkpoint, type FactWrite, type FencedCall } from './checkpoint.js';
-import { idsToSkip, type LastWrite } from './restored-log.js';
 
 /** Segments are small, because appending to one rewrites all of it. */
 const SEGMENT_BYTES = 16_384;
@@ -184,4 +183,27 @@ export class LogWriter {
     this.#tail = batch;
     return ops.create(path, batch);
   }
+}
+
+// After a restore, readers hold cursors of events that no longer exist, so the ids of those events must never be used again.
+
+/** At least this many ids are skipped, which is more than a burst of events right after the backup can have used. */
+const SKIPPED_IDS_MIN = 1_000_000;
+
+/** The last write of the log's head. */
+interface LastWrite {
+  readonly zxid: number;
+  readonly atMs: number;
+}
+
+/**
+ * Returns how many ids the log must skip, which is 0 unless the ensemble was restored or recovered since the last write. Both continue in
+ * an epoch that elections do not reach.
+ *
+ * The lost history cannot be looked up, so it is assumed to have had an event in every millisecond. That also puts the ids after a second
+ * restore of the same backup beyond those after the first.
+ */
+export function idsToSkip(last: LastWrite, presentZxid: number, nowMs: number): number {
+  if (epochOf(presentZxid as Zxid) - epochOf(last.zxid as Zxid) < ELECTIONS_UNSEEN_MAX) return 0;
+  return SKIPPED_IDS_MIN + Math.max(0, Math.ceil(nowMs - last.atMs));
 }

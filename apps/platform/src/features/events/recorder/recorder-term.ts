@@ -1,13 +1,13 @@
 import type { Client } from '@corral/client';
 import { epochOf, type Zxid, zxidOf } from '@corral/primitives';
-import { gapEvent, STORM_EVENTS_MIN } from '@corral/recipes/internal';
+import { gapEvent, STORM_EVENTS_MIN, type TimelineEvent } from '@corral/recipes/internal';
 import type { HostClock } from '@corral/timing';
 import { addressOf, type MemberAnswer } from '../../admin/members/ensemble-survey.js';
 import { leaderEvent, memberFactOf, memberSource } from '../sources/server-sources.js';
+import type { DescribedEvent } from '../sources/source.js';
 import type { Observation } from './backlog.js';
-import { describeChange, entryOf } from './describe-change.js';
+import type { Checkpoint } from './checkpoint.js';
 import type { FactReader } from './fact-reader.js';
-import { FlapDamper } from './flap-damper.js';
 import type { Entry, LogWriter } from './log-writer.js';
 import type { TreeObserver } from './tree-observer.js';
 
@@ -169,3 +169,143 @@ export class RecorderTerm {
     });
   }
 }
+
+const TEXT_LENGTH_MAX = 500;
+/** Within the range of `Date`. */
+const NUMBER_LIMIT = 1e15;
+
+/** The events that lead from the recorded fact to the observed one, which it applies. `undefined` if they are equal. */
+async function describeChange(observation: Observation, checkpoint: Checkpoint): Promise<Entry | undefined> {
+  const { atMs, fact, isWitnessed, names, path, source, zxid } = observation;
+  if (checkpoint.facts.get(path) === fact) return undefined;
+  const after: unknown = fact === undefined ? undefined : JSON.parse(fact);
+  const change = { path, names, zxid, isWitnessed, before: checkpoint.get(path), after };
+  let events: Entry['events'] = [];
+  try {
+    ({ events } = entryOf((await source.describe?.(change, checkpoint)) ?? [], zxid, atMs));
+  } catch (error) {
+    // Any client may have written JSON of another shape. That must not stop the log.
+    if (!(error instanceof TypeError)) throw error;
+  }
+  const write = fact === undefined ? ([path] as const) : ([path, fact] as const);
+  checkpoint.apply(write);
+  return { zxid, write, events };
+}
+
+function entryOf(events: readonly DescribedEvent[], zxid: number, atMs: number): Entry {
+  return { zxid, events: events.map((event) => ({ zxid: event.zxid ?? zxid, event: stored(event, atMs) })) };
+}
+
+const text = (value: unknown): string | undefined =>
+  typeof value === 'string' ? value.slice(0, TEXT_LENGTH_MAX) : undefined;
+const whole = (value: number | undefined): number | undefined =>
+  Number.isInteger(value) && value! >= 0 && value! < NUMBER_LIMIT ? value : undefined;
+
+/** Fields come from znodes that clients write, so their types and sizes are enforced here. */
+function stored(event: DescribedEvent, atMs: number): Omit<TimelineEvent, 'id'> {
+  const { kind, subject } = event;
+  if ([kind, subject.kind, subject.name, event.text].some((field) => typeof field !== 'string'))
+    throw new TypeError('an event requires a kind, a subject and a text');
+  return {
+    atMs: whole(event.atMs) ?? Math.floor(atMs),
+    kind,
+    subject: { kind: subject.kind, name: text(subject.name)! },
+    text: text(event.text)!,
+    author: text(event.author),
+    process: text(event.process),
+    incarnation: text(event.incarnation),
+    host: text(event.host),
+    address: text(event.address),
+    reason: text(event.reason),
+    release: whole(event.release),
+    healthyBefore: event.healthyBefore,
+    healthy: event.healthy,
+  };
+}
+
+// This file keeps a flapping check from filling the timeline, whose size limit all teams share. It does no I/O.
+
+/** This many changes of one znode are recorded in full. The count starts again after the znode has been quiet for `QUIET_MS`. */
+const CHANGES_MAX = 20;
+const QUIET_MS = 600_000;
+/** A state that lasts this long is recorded in any case. */
+const STABLE_MS = 120_000;
+/** While a znode keeps flapping, its state is recorded at intervals that double from this minimum up to the maximum. */
+const HOLD_MS_MIN = 60_000;
+const HOLD_MS_MAX = 3_600_000;
+
+interface History {
+  count: number;
+  changedAtMs: number;
+  /** The fact of the last change, recorded or not. */
+  fact: string | undefined;
+  holdMs: number;
+  /** The newest change that has not been recorded, and the time at which it must be. */
+  held: { readonly change: Observation; readonly untilMs: number } | undefined;
+}
+
+/**
+ * Holds changes back instead of dropping their events. The log's checkpoint then still has the earlier state, so the final state is
+ * recorded even if another platform takes the recording over.
+ */
+class FlapDamper {
+  /** The history of each path, the least recently changed first. */
+  readonly #histories = new Map<string, History>();
+  readonly #holding = new Set<History>();
+
+  /**
+   * Decides what to do with a change. `record` means that it is described now, and `hold` that it is held back. `begin` is like `hold`, and
+   * also says that the znode has just started to flap.
+   */
+  admit(change: Observation, nowMs: number): 'record' | 'begin' | 'hold' {
+    const { fact, path } = change;
+    this.#forgetQuiet(nowMs);
+    const history = this.#histories.get(path) ?? {
+      count: 0,
+      changedAtMs: nowMs,
+      fact: undefined,
+      holdMs: HOLD_MS_MIN,
+      held: undefined,
+    };
+    this.#histories.delete(path);
+    if (fact === undefined) {
+      // The end of an instance or of its record always matters, and makes what is held back obsolete.
+      this.#holding.delete(history);
+      return 'record';
+    }
+    this.#histories.set(path, history);
+    const isChange = fact !== history.fact;
+    Object.assign(history, { fact, count: history.count + Number(isChange), changedAtMs: nowMs });
+    if (history.count <= CHANGES_MAX) return 'record';
+    history.held = { change, untilMs: history.held?.untilMs ?? nowMs + history.holdMs };
+    this.#holding.add(history);
+    return isChange && history.count === CHANGES_MAX + 1 ? 'begin' : 'hold';
+  }
+
+  hasDue(nowMs: number): boolean {
+    return [...this.#holding].some((history) => isDue(history, nowMs));
+  }
+
+  /** The held changes that must be recorded now. */
+  takeDue(nowMs: number): Observation[] {
+    return [...this.#holding]
+      .filter((history) => isDue(history, nowMs))
+      .map((history) => {
+        const { change } = history.held!;
+        this.#holding.delete(history);
+        history.held = undefined;
+        history.holdMs = Math.min(HOLD_MS_MAX, history.holdMs * 2);
+        return change;
+      });
+  }
+
+  #forgetQuiet(nowMs: number): void {
+    for (const [path, { changedAtMs, held }] of this.#histories) {
+      if (nowMs - changedAtMs < QUIET_MS || held !== undefined) return;
+      this.#histories.delete(path);
+    }
+  }
+}
+
+const isDue = ({ changedAtMs, held }: History, nowMs: number): boolean =>
+  held !== undefined && (nowMs >= held.untilMs || nowMs - changedAtMs >= STABLE_MS);

@@ -1,6 +1,6 @@
 import { zxidOf } from '@corral/primitives';
 import { expect, it } from '@jest/globals';
-import { idsToSkip } from './restored-log.js';
+import { idsToSkip } from './log-writer.js';
 
 const BACKUP = { zxid: zxidOf(7, 100), atMs: 5000 };
 

@@ -1,7 +1,10 @@
 import type { Transition } from '@corral/failover';
 import { decodeRecord } from '@corral/primitives';
+import { decodeRuns, hasFailed, hash32, type JobRun, jobRunsPathOf } from '@corral/recipes/internal';
+import type { Layout } from '@corral/registry/internal';
 import { decodeOrder, decodeRoster } from '@corral/sharding/internal';
-import { hash32 } from '@corral/recipes/internal';
+import { instanceOfRun } from '../../coordination/instance-of-run.js';
+import type { InstanceFact } from './instance-facts.js';
 import { intact, type Source } from './source.js';
 
 /** After a gap, at most this many transitions of one group are recorded. */
@@ -112,3 +115,32 @@ function shardsText(shards: readonly string[]): string {
 
 export const GROUP_ROOTS = ['/failover', '/sharding'];
 export const GROUP_SOURCES: readonly Source[] = [candidates, transitionSource, orders, rosters];
+
+/** The fact is the last run that has gone wrong, so the runs that finish cost the timeline nothing. */
+export const jobSource = ({ root }: Layout): Source<JobRun> => ({
+  pattern: jobRunsPathOf('*'),
+  reading: 'budgeted',
+  factOf: ({ data }) => decodeRuns(data).find(hasFailed),
+  describe: ({ after, before, names: [name = ''] }, facts) => {
+    if (after === undefined || after.dueAtMs <= (before?.dueAtMs ?? -1)) return [];
+    const { error: reason, process, state } = after;
+    const [kind, outcome] =
+      state === 'failed'
+        ? (['job.failed', `failed on ${process}`] as const)
+        : (['job.abandoned', 'was abandoned'] as const);
+    const namesakes = [...facts.paths()]
+      .filter((path) => path.startsWith(`${root}/`) && path.endsWith(`/${process}`))
+      .map((path) => ({ service: path.slice(root.length + 1, -process.length - 1), ...facts.get<InstanceFact>(path) }))
+      .filter(({ service }) => !service.includes('/'));
+    return [
+      {
+        kind,
+        subject: { kind: 'job', name },
+        text: `A run of job ${name} ${outcome}: ${reason ?? 'no reason was given'}`,
+        process,
+        host: instanceOfRun(name, namesakes)?.host,
+        reason,
+      },
+    ];
+  },
+});

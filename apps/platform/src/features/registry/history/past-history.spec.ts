@@ -1,6 +1,6 @@
 import type { EventKind, TimelineEvent } from '@corral/api';
 import { expect, it } from '@jest/globals';
-import { historiesAtStart, historiesOf, joinHistories } from './past-history.js';
+import { historiesAtStart, historiesOf, joinHistories } from './service-histories.js';
 
 const timeline = (...steps: (readonly [atMs: number, process: string, kind: EventKind])[]): TimelineEvent[] =>
   steps.map(([atMs, process, kind], id) => ({

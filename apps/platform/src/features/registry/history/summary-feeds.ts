@@ -3,8 +3,7 @@ import { type Caller, mayDo } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
-import { RefreshedFeed } from '../../../core/feeds/refreshed-feed.js';
-import { RefreshedFeeds } from '../../../core/feeds/refreshed-feeds.js';
+import { RefreshedFeed, RefreshedFeeds } from '../../../core/feeds/refreshed-feeds.js';
 import { ServiceHistories } from './service-histories.js';
 
 /** A deployment changes thousands of instances: their services are counted together. */

@@ -1,11 +1,12 @@
 import { CONSOLE_FILES, VIEW_NAMES } from '@corral/console';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { notRouted } from '../../../core/errors/edge-problems.js';
+import { readdirSync, readFileSync } from 'node:fs';
+import { extname } from 'node:path';
+import { notRouted } from '../../../core/errors/problem-of.js';
 import type { PlatformConfig } from '../../../core/settings/load-platform-configuration.js';
-import { compressedBody, isCompressed } from '../compressed-body.js';
 import { type HttpReply, type HttpRequest, pathOf } from '../exchange.js';
-import { sendProblem } from '../send-problem.js';
-import { ConsoleFiles, type WebFile } from './console-files.js';
+import { compressedBody, isCompressed } from '../json-body.js';
+import { sendProblem } from '../problem.filter.js';
 
 /** Each view has a path of its own, which can be shared: the page finds out what to show. */
 const PAGE_PATHS = ['/', ...VIEW_NAMES.flatMap((name) => [`/${name}`, `/${name}/*`])];
@@ -87,4 +88,60 @@ async function send(reply: HttpReply, { type, bytes }: WebFile): Promise<void> {
   if (!isCompressed(bytes, reply.request.headers['accept-encoding'])) return void reply.send(bytes);
   const compressed = await compressedBody(bytes);
   return void reply.header('Content-Encoding', 'gzip').send(compressed);
+}
+
+/** A file as browsers get it. */
+interface WebFile {
+  readonly type: string;
+  readonly bytes: Buffer;
+}
+
+const TYPES: Readonly<Record<string, string>> = {
+  '.css': 'text/css; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.md': 'text/plain; charset=utf-8',
+  '.svg': 'image/svg+xml',
+  '.woff2': 'font/woff2',
+};
+
+/** The static files of the console, read once. Only what was in the folder then is served, so no path leads out of it. */
+class ConsoleFiles {
+  readonly #files: ReadonlyMap<string, WebFile>;
+
+  private constructor(
+    /** The page, whose scripts do all else. */
+    readonly page: string,
+    files: ReadonlyMap<string, WebFile>,
+  ) {
+    this.#files = files;
+  }
+
+  /** `undefined`: the console has not been built. */
+  static read(folder: URL): ConsoleFiles | undefined {
+    const files = new Map<string, WebFile>();
+    const readFolder = (path: string): void => {
+      for (const entry of readdirSync(new URL(path, folder), { withFileTypes: true })) {
+        const name = `${path}${entry.name}`;
+        if (entry.isDirectory()) readFolder(`${name}/`);
+        else files.set(name, { type: typeOf(name), bytes: readFileSync(new URL(name, folder)) });
+      }
+    };
+    try {
+      readFolder('./');
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+      throw error;
+    }
+    const page = files.get('./index.html');
+    return page === undefined ? undefined : new ConsoleFiles(page.bytes.toString(), files);
+  }
+
+  /** A file by its path from the folder. */
+  find(path: string): WebFile | undefined {
+    return this.#files.get(`./${path}`);
+  }
+}
+
+function typeOf(name: string): string {
+  return TYPES[extname(name)] ?? 'application/octet-stream';
 }
