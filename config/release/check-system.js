@@ -1,6 +1,6 @@
 /** Ends `npm start` on an unsupported system with the server's own message: the `exec` in that script would fail before the server could print it. */
 
-import { requireSupportedSystem } from '../../apps/cli/dist/start/supported-system.js';
+import { requireSupportedSystem } from '../../apps/cli/dist/commands/servers/serve.js';
 
 try {
   requireSupportedSystem();

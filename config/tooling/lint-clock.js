@@ -14,7 +14,7 @@ const adapters = [
   'apps/cli/src/cluster/{authority,cluster-directory,host/backup-schedule,operator/hosts}.ts',
   'apps/cli/src/commands/run/own-address.ts',
   'apps/cli/src/grants/{command-guard,machine-clock,spawn-guard}.ts',
-  'apps/cli/src/start/compiled-code.ts',
+  'apps/cli/src/start/keep-compiled-code.ts',
   'libs/extensions/agent/src/contract/*.ts',
   'libs/extensions/agent/src/drivers/postgres/**/*.ts',
   'libs/extensions/agent/src/tools/*.ts',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { tableOf } from './table.js';
+import { tableOf } from './print-lines.js';
 
 describe('a table', () => {
   it('has its columns one below the other, and lets a short row run on', () => {

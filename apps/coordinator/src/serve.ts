@@ -1,19 +1,19 @@
 /** Runs a coordinator as a process: from the configuration file to the exit code. */
 import { isLoopback, type Logger } from '@corral/primitives';
-import type { ConnectionOptions } from 'node:tls';
+import { type LineLogger, stdoutLineLogger, type StopSignal, stopSignalListener } from '@corral/server-kit';
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { ConnectionOptions } from 'node:tls';
 import type * as AdminModule from './admin/admin-server.js';
 import type { CoordinatorConfig } from './configuration/coordinator-config.js';
 import { loadConfiguration, type LoadedConfiguration } from './configuration/load-configuration.js';
 import { refuseOpenPorts } from './configuration/open-ports.js';
-import { type LineLogger, stdoutLineLogger, type StopSignal, stopSignalListener } from '@corral/server-kit';
 import { scrapeMember } from './metrics/scrape-member.js';
-import type { Coordinator } from './server/coordinator.js';
-import type { OpenTokens } from './server/security/authentication-options.js';
 import { CoordinatorServer } from './server/coordinator-server.js';
+import type { Coordinator } from './server/coordinator.js';
 import { recordVolumes, refuseLostVolume } from './server/files/data-volumes.js';
-import { localHostOf, placeOf } from './server/ports/listen-address.js';
+import { localHostOf, placeOf } from './server/ports/listen-with-retry.js';
+import type { OpenTokens } from './server/security/authentication-options.js';
 import { startFailureOf } from './server/start-failure.js';
 import { CORRAL_VERSION, ZOOKEEPER_VERSION } from './version.js';
 

@@ -1,7 +1,7 @@
 /** This file starts one service of the demo mesh in the foreground, as a process of its own. */
 import 'reflect-metadata';
 import { ServiceRegistrar } from '@corral/nest';
-import { type INestMicroservice, Logger, type Type } from '@nestjs/common';
+import { ConsoleLogger, type INestMicroservice, Logger, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { type MicroserviceOptions, Transport } from '@nestjs/microservices';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -9,7 +9,6 @@ import { CatalogModule } from './catalog/catalog.module.js';
 import { OrdersCandidate } from './orders/orders-candidate.js';
 import { OrdersModule } from './orders/orders.module.js';
 import { PricingModule } from './pricing/pricing.module.js';
-import { DemoLogger } from './demo-logger.js';
 import { settings } from './settings.js';
 import { StorefrontModule } from './storefront/storefront.module.js';
 import { VisitsModule } from './visits/visits.module.js';
@@ -66,4 +65,31 @@ async function startHttp(module: Type): Promise<void> {
   app.enableShutdownHooks();
   await app.listen(port, settings.host);
   new Logger('Demo').log(`listening at ${await app.getUrl()}`);
+}
+
+/** Contexts in which Nest tells how it starts, and prints the stack of every lost connection. */
+const NEST = new Set<unknown>([
+  'NestFactory',
+  'InstanceLoader',
+  'RoutesResolver',
+  'RouterExplorer',
+  'NestApplication',
+  'NestMicroservice',
+  'ClientTCP',
+  'Server',
+]);
+
+/** Nest's logger, with the lines of the demo and of Corral alone. */
+class DemoLogger extends ConsoleLogger {
+  constructor() {
+    super({ logLevels: ['fatal', 'error', 'warn', 'log'] });
+  }
+
+  override log(message: unknown, ...rest: unknown[]): void {
+    if (!NEST.has(rest.at(-1))) super.log(message, ...(rest as [string]));
+  }
+
+  override error(message: unknown, ...rest: unknown[]): void {
+    if (!NEST.has(rest.at(-1))) super.error(message, ...(rest as [string]));
+  }
 }

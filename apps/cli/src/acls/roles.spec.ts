@@ -1,8 +1,8 @@
-import { expect, it } from '@jest/globals';
 import { formatAcl } from '@corral/model';
-import { protects } from '../doctor/survey/spring-mirror.js';
+import { expect, it } from '@jest/globals';
+import { protects } from '../doctor/survey/survey.js';
 import { parseAccessRoles } from './access-file.js';
-import { policyOfRoles } from './policy-of-roles.js';
+import { policyOfRoles } from './change-acls.js';
 
 const FILE = {
   admins: 'digest:p:x',

@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
 import { Perms, type Zxid } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
 import { BackupTree, SnapshotFileEncoder, writeBackupFile } from '@corral/storage';
-import { readWholeTree } from './read-whole-tree.js';
+import { expect, it } from '@jest/globals';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { readWholeTree } from './snapshot-stream.js';
 
 async function* snapshotFile(pieces: AsyncIterable<Buffer>, zxid: Zxid): AsyncIterable<Buffer> {
   const file = new SnapshotFileEncoder();

@@ -1,11 +1,13 @@
-import { type Client, type MultiOperation, ops } from '@corral/client';
+import { type Client, type MultiOperation, NoNodeError, ops } from '@corral/client';
 import { isCurrentRelease } from '@corral/live-config/internal';
-import type { BackupTree } from '@corral/storage';
+import { childPath, OPEN_ACL, parentPath } from '@corral/model';
+import { isLeasedPath } from '@corral/recipes/internal';
+import { isLeasedInstance } from '@corral/registry/internal';
+import type { BackupTree, BackupZnode } from '@corral/storage';
+import { randomUUID } from 'node:crypto';
 import { CommandFailedError } from '../command.js';
 import { type Decision, DECISIONS } from '../recovery/decisions.js';
 import { type ComparedZnode, compareZnode, type PlacedZnode } from './compare-znode.js';
-import { treatmentOf } from './runtime-state.js';
-import { SequenceCounters } from './sequence-counters.js';
 
 /** Asked at the same time. */
 const BATCH_ZNODES = 100;
@@ -145,3 +147,87 @@ function targetOf(path: string, from: string, to: string): string {
 
 /** Every ensemble has its own. */
 const isSystemZnode = (path: string): boolean => path === SYSTEM_PATH || path.startsWith(`${SYSTEM_PATH}/`);
+
+/**
+ * What an online restore does with a znode. `skip`: it stands for a process that ran at the time of the backup, like an ephemeral.
+ * `if-missing`: running processes maintain it, so the ensemble's version is the true one.
+ */
+type Treatment = 'restore' | 'skip' | 'if-missing';
+
+/** Lease records, probe results, the timeline and stop reservations. The patterns allow a chroot in front. */
+const RUNTIME_PATHS = /\/corral\/(?:(?:journal|leases|registry\/(?:leases|records|departures|availability))\/|stops$)/;
+
+/** Recognizes the runtime state of Corral's modules. Most roots are configurable, so it goes by names, data and neighbours. */
+export function treatmentOf({ data, path }: BackupZnode, tree: Pick<BackupTree, 'has'>): Treatment {
+  if (RUNTIME_PATHS.test(path) || isLeasedPath(path) || isLeasedInstance(path, data)) return 'skip';
+  // Old records would revive revoked tokens and a replaced CA, and forget which keys are secrets.
+  if (/\/corral\/(?:tokens|cluster|backup)$|\/_secrets\/[^/]+$/.test(path)) return 'if-missing';
+  const [, group, part, child] = /^(.+)\/(orders|roster|assignment)(\/[^/]+)?$/.exec(path) ?? [];
+  if (group !== undefined && tree.has(`${group}/definition`) && tree.has(`${group}/orders`)) {
+    // Old orders would give a running worker shards that another one owns by now.
+    return part === 'orders' && child !== undefined ? 'skip' : 'if-missing';
+  }
+  // An old failover record would name the wrong process as the one to fence.
+  const isFailoverRecord =
+    path.endsWith('/record') && (/\/failover\/[^/]+\/record$/.test(path) || tree.has(`${parentPath(path)}/candidates`));
+  return isFailoverRecord ? 'if-missing' : 'restore';
+}
+
+const STEPS_PER_MULTI_MAX = 1000;
+const MULTI_BYTES_MAX = 256 * 1024;
+/** What a create and a delete take beside their paths. */
+const STEP_BYTES = 100;
+/** From here on the operator is told why the restore takes long. */
+const STEPS_ANNOUNCED_MIN = 100_000;
+
+/**
+ * The counters that name sequential znodes. A restored parent counts only its restored children, so its next sequential name would
+ * collide with one of them or sort before them.
+ */
+class SequenceCounters {
+  /** By the parent's path in the ensemble. */
+  readonly #wanted = new Map<string, number>();
+  readonly #tree: BackupTree;
+
+  constructor(tree: BackupTree) {
+    this.#tree = tree;
+  }
+
+  /** Notes the parent of a restored znode whose name may come from the counter. */
+  note({ path, target }: PlacedZnode): void {
+    const sequence = /\d{10}$/.exec(target)?.[0];
+    if (sequence === undefined || path === '/' || this.#wanted.has(parentPath(target))) return;
+    const { createCount } = this.#tree.get(parentPath(path))!;
+    if (Number(sequence) < createCount) this.#wanted.set(parentPath(target), createCount);
+  }
+
+  /** Raises every counter to its value in the backup. */
+  async advance(client: Client): Promise<void> {
+    for (const [parent, wanted] of this.#wanted) {
+      try {
+        await advanceCounter(client, parent, wanted);
+      } catch (error) {
+        // A container whose children were consumed meanwhile has nothing left to collide with.
+        if (!(error instanceof Error && error.cause instanceof NoNodeError)) throw error;
+      }
+    }
+  }
+}
+
+/** The protocol cannot set the counter, but every create raises it. Each child is deleted in the same multi, so no client sees it. */
+async function advanceCounter(client: Client, parent: string, wanted: number): Promise<void> {
+  const stat = await client.exists(parent);
+  if (stat === undefined) return;
+  let left = wanted - ((stat.cversion + stat.numChildren) >>> 1);
+  if (left >= STEPS_ANNOUNCED_MIN) {
+    console.error(`corral: advancing the sequence counter of ${parent} by ${left}; this takes a while`);
+  }
+  const path = childPath(parent, `restore-${randomUUID().slice(0, 8)}`);
+  const step: MultiOperation[] = [ops.create(path, null, { acl: OPEN_ACL }), ops.delete(path)];
+  const fitting = Math.floor(MULTI_BYTES_MAX / (2 * Buffer.byteLength(path) + STEP_BYTES));
+  while (left > 0) {
+    const steps = Math.min(left, STEPS_PER_MULTI_MAX, Math.max(fitting, 1));
+    await client.multi(Array.from({ length: steps }, () => step).flat());
+    left -= steps;
+  }
+}

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RestoredEpoch } from './restored-epoch.js';
+import { RestoredEpoch } from './restore-data-directory.js';
 
 it('knows the restores of the other backups in its directory', () => {
   const directory = mkdtempSync(join(tmpdir(), 'corral-epoch-'));

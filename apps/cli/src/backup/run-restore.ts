@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import { localAuthor } from '@corral/api/internal';
 import type { Client, Zxid } from '@corral/client';
 import { formatZxid } from '@corral/primitives';
@@ -10,14 +9,15 @@ import {
   ImportFailedError,
   type PointInTime,
 } from '@corral/storage';
+import { resolve } from 'node:path';
 import { CommandFailedError, UsageError } from '../command.js';
 import type { ConnectionOptions } from '../ensemble/connection-options.js';
 import { withClient } from '../ensemble/with-client.js';
+import { generatedKeysOf } from '../keys/generated-key.js';
 import { type OutputOptions, show } from '../output/output-option.js';
 import { undoneLines } from '../recovery/decisions.js';
-import { epochOfAfter } from '../recovery/next-epoch.js';
+import { epochOfAfter } from '../recovery/new-history.js';
 import { resolveBackup } from './dated-backups.js';
-import { generatedKeysOf } from '../keys/generated-key.js';
 import { generatedKeysInUse, type KeyOptions, requireKeys } from './needed-keys.js';
 import { restoreDataDirectory } from './restore-data-directory.js';
 import { planRestore, type RestoreCounts, restoreZnodes } from './restore-znodes.js';

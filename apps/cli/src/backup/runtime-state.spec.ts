@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { treatmentOf } from './runtime-state.js';
+import { treatmentOf } from './restore-znodes.js';
 
 const PATHS = new Set(['/work/g/definition', '/work/g/orders', '/primaries/db/candidates']);
 

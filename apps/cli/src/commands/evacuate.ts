@@ -7,16 +7,14 @@ import {
   isTransient,
   type RequestOf,
 } from '@corral/api';
-import { CommandFailedError, UsageError } from '../command.js';
-import type { DefineCommand } from '../command-line/command-table.js';
-import { notes } from '../command-line/help-text.js';
+import { type DefineCommand, notes } from '../command-line/command-table.js';
 import { durationMs, listed, wholeNumber } from '../command-line/parsers.js';
+import { CommandFailedError, UsageError } from '../command.js';
 import { hostOf } from '../host/system-host.js';
-import { type OutputOptions, outputOption, show } from '../output/output-option.js';
+import { outputOption, type OutputOptions, show } from '../output/output-option.js';
 import { type PlatformOptions, viaPlatform } from '../platform/platform-options.js';
 import { withApi } from '../platform/with-api.js';
-import { printLines } from '../print-lines.js';
-import { tableOf } from '../table.js';
+import { printLines, tableOf } from '../print-lines.js';
 
 const TIMEOUT_MS = 120_000;
 const TIMEOUT_MS_MAX = 86_400_000;

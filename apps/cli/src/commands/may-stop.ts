@@ -1,8 +1,7 @@
 import { isProblem, type StopAnswer } from '@corral/api';
-import { Exit, UsageError } from '../command.js';
-import type { DefineCommand } from '../command-line/command-table.js';
-import { notes } from '../command-line/help-text.js';
+import { type DefineCommand, notes } from '../command-line/command-table.js';
 import { durationMs } from '../command-line/parsers.js';
+import { Exit, UsageError } from '../command.js';
 import { hostOf } from '../host/system-host.js';
 import { outputOption, show } from '../output/output-option.js';
 import { viaPlatform } from '../platform/platform-options.js';

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { BASH_SCRIPT } from './shell-scripts.js';
+import { BASH_SCRIPT } from '../commands/tools/complete.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'corral-completion-'));
 const hasBash = spawnSync('bash', ['--version']).status === 0;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { ignoredVariable } from './ignored-variable.js';
+import { ignoredVariable } from '../command-line/program.js';
 
 describe('a variable that looks like the address of the ensemble', () => {
   it.each([{ CORRAL_CONNECT: 'zk1:2181,zk2:2181/shop' }, { HOME: '/root', CORRAL_HOSTS: '127.0.0.1:2181' }])(

@@ -1,8 +1,8 @@
+import { afterAll, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from '@jest/globals';
-import { findEnvoy } from './envoy-program.js';
+import { findEnvoy } from './supervise-sidecar.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'corral-envoy-'));
 afterAll(() => rmSync(directory, { recursive: true }));

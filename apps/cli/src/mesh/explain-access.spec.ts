@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { explainAccess, explanationLines, unprotectedOf } from './explain-access.js';
+import { explainAccess, explanationLines, unprotectedOf } from '../commands/mesh/check.js';
 
 describe('corral mesh check', () => {
   const lines = (unprotectedInstances: readonly string[] | undefined): string =>

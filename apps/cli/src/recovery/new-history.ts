@@ -1,6 +1,7 @@
 import { releaseCounterPaths, withLastRelease } from '@corral/live-config/internal';
-import { formatZxid, zxidOf } from '@corral/primitives';
+import { ELECTIONS_UNSEEN_MAX, EPOCH_MAX, epochOf, formatZxid, type Zxid, zxidOf } from '@corral/primitives';
 import type { BackupTree, NewHistory, ZnodeRewrite } from '@corral/storage';
+import { CommandFailedError, UsageError } from '../command.js';
 import { DECISIONS, undoneLines } from './decisions.js';
 
 /** Release numbers follow the epoch, so they too are higher after every restore. */
@@ -32,4 +33,37 @@ export function newHistoryLines(epoch: number): string[] {
     '  Leases that were granted later are gone. Leases that were released later are back until their TTL ends.',
     ...undoneLines(DECISIONS),
   ];
+}
+
+/** The clock supplies an epoch every 15 minutes from 2026 on, which lasts until 2082. */
+const CLOCK_START_MS = Date.UTC(2026, 0, 1);
+const CLOCK_STEP_MS = 15 * 60_000;
+/** Epochs that remain for elections. */
+const EPOCHS_RESERVED = 100_000;
+
+/**
+ * The epoch in which an ensemble continues after it has lost its newest history. Fencing tokens are zxids, so it has to exceed every epoch
+ * of that history, which cannot be looked up. The margin covers a recent backup. The clock covers an old one, and earlier restores that
+ * left no record.
+ * @throws CommandFailedError if too few epochs would remain
+ */
+export function nextEpoch(knownEpoch: number, nowMs: number): number {
+  const byClock = Math.floor((nowMs - CLOCK_START_MS) / CLOCK_STEP_MS);
+  const epoch = Math.max(knownEpoch + ELECTIONS_UNSEEN_MAX, byClock);
+  if (epoch <= EPOCH_MAX - EPOCHS_RESERVED) return epoch;
+  const cause =
+    epoch === byClock
+      ? `the clock says ${new Date(nowMs).toISOString()}; correct it`
+      : `the highest known epoch is ${knownEpoch}; check --after and the restored-epoch file of the backup`;
+  throw new CommandFailedError(`epoch ${epoch} is too close to the limit of ${EPOCH_MAX}: ${cause}`);
+}
+
+/** The epoch of `--after`, a zxid or a fencing token; 0 without the option. @throws UsageError */
+export function epochOfAfter(text: string | undefined): number {
+  if (text === undefined) return 0;
+  const zxid = /^(?:0x[0-9a-f]+|\d+)$/i.test(text) ? Number(text) : NaN;
+  if (Number.isSafeInteger(zxid)) return epochOf(zxid as Zxid);
+  throw new UsageError(
+    `--after takes a zxid such as 0x100000003 or a fencing token such as 4294967299, not ${JSON.stringify(text)}`,
+  );
 }

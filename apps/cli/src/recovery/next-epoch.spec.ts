@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { epochOfAfter, nextEpoch } from './next-epoch.js';
+import { epochOfAfter, nextEpoch } from './new-history.js';
 
 const NOW_MS = Date.UTC(2027, 0, 1);
 const DAY_MS = 86_400_000;

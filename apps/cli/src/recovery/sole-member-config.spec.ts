@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { soleMemberConfig } from './sole-member-config.js';
+import { soleMemberConfig } from './run-recovery.js';
 
 const OWN = 'zk2:2888:3888';
 

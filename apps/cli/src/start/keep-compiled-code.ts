@@ -1,10 +1,11 @@
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import * as nodeModule from 'node:module';
+import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
-import { CompiledCode } from './compiled-code.js';
 import type { Program } from './program.js';
 
 /**
@@ -43,4 +44,80 @@ function openDirectory(programs: string, place: string): string | undefined {
     }
   }
   return undefined;
+}
+
+/** By then a server has run most of what a start needs. Shorter commands save what they have when they end. */
+const SAVE_AFTER_MS = 10_000;
+/** Between two files, requests get their turn. */
+const SAVE_INTERVAL_MS = 100;
+const CHECKSUM_BYTES = 4;
+
+type LoadModule = (module: NodeJS.Module, file: string) => void;
+
+/** Compiled code of the program's own files, `.cjs`. Their names have a hash of their content, so that a file here never fits another one. */
+class CompiledCode {
+  readonly #directory: string;
+  /** What is to be saved, by the file it goes to. */
+  readonly #unsaved = new Map<string, Script>();
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  /** Loads such files from now on. `main` is the program that asks. Saving takes memory that the process does not get back. */
+  keep(main: string, { savesOnlyAtExit = false } = {}): void {
+    // Node has no other way to load modules from code that is compiled already.
+    const extensions = createRequire(main).extensions as Record<string, LoadModule>;
+    const loadOther = extensions['.js'];
+    extensions['.cjs'] = (module, file) => {
+      if (dirname(file) === dirname(main)) this.#load(module, file);
+      else loadOther?.(module, file);
+    };
+    process.once('exit', () => {
+      for (const place of [...this.#unsaved.keys()]) this.#save(place);
+    });
+    if (!savesOnlyAtExit) setTimeout(() => this.#saveOneByOne(), SAVE_AFTER_MS).unref();
+  }
+
+  #load(module: NodeJS.Module, file: string): void {
+    const place = join(this.#directory, `${basename(file)}.bin`);
+    const cachedData = readChecked(place);
+    // The files are ASCII.
+    const source = `(function (exports, require, module, __filename, __dirname) { ${readFileSync(file, 'latin1')}\n})`;
+    const script = new Script(source, { filename: file, ...(cachedData && { cachedData }) });
+    if (cachedData === undefined || script.cachedDataRejected === true) this.#unsaved.set(place, script);
+    const run = script.runInThisContext() as (...args: unknown[]) => void;
+    run.call(module.exports, module.exports, createRequire(file), module, file, dirname(file));
+  }
+
+  #saveOneByOne(): void {
+    const [place] = this.#unsaved.keys();
+    if (place === undefined) return;
+    this.#save(place);
+    setTimeout(() => this.#saveOneByOne(), SAVE_INTERVAL_MS).unref();
+  }
+
+  #save(place: string): void {
+    const code = this.#unsaved.get(place)?.createCachedData();
+    this.#unsaved.delete(place);
+    if (code === undefined) return;
+    const checksum = Buffer.alloc(CHECKSUM_BYTES);
+    checksum.writeUInt32LE(crc32(code));
+    try {
+      writeFileSync(place, Buffer.concat([checksum, code]));
+    } catch {
+      // A full disk or a read-only one: the next start compiles again.
+    }
+  }
+}
+
+/** V8 trusts what it is given. A power cut may have left a part of the file, and another process may be writing it. */
+function readChecked(place: string): Buffer | undefined {
+  try {
+    const bytes = readFileSync(place);
+    const code = bytes.subarray(CHECKSUM_BYTES);
+    return bytes.readUInt32LE() === crc32(code) ? code : undefined;
+  } catch {
+    return undefined;
+  }
 }

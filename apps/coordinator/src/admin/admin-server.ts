@@ -1,22 +1,21 @@
 /** Admin HTTP. Imported only once clients are served, because Nest is slow to load. */
 import 'reflect-metadata';
-import { guardServer, type TlsIdentity } from '@corral/net';
-import { errorCodeOf, type Logger } from '@corral/primitives';
+import { guardServer, plainAddress, subjectOf, type TlsIdentity } from '@corral/net';
+import { type Audit, ConnectionRoom, errorCodeOf, isForeignWrite, isOwnHost, type Logger } from '@corral/primitives';
+import { NestLogger } from '@corral/server-kit';
 import { NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
-import type { Server } from 'node:http';
+import { type IncomingMessage, type Server, type ServerResponse, STATUS_CODES } from 'node:http';
 import type { Server as HttpsServer, ServerOptions } from 'node:https';
-import type { AddressInfo } from 'node:net';
-import { networkInterfaces } from 'node:os';
+import type { AddressInfo, Socket } from 'node:net';
+import { hostname, networkInterfaces } from 'node:os';
+import { TLSSocket } from 'node:tls';
+import { auditRejected } from '../audit/audit-rejected.js';
 import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
 import { adminTlsOf } from '../configuration/tls-problems.js';
-import { auditRejected } from '../audit/audit-rejected.js';
-import { NestLogger } from '@corral/server-kit';
 import type { Coordinator } from '../server/coordinator.js';
-import { listenHostOf } from '../server/ports/listen-address.js';
+import { listenHostOf } from '../server/ports/listen-with-retry.js';
 import { openIdentity, rulesOf } from '../server/security/port-tls.js';
-import { keepRoom, rejectionOf } from './admin-guard.js';
-import { auditAdmin } from './audit-admin.js';
 import { AdminModule } from './admin.module.js';
 
 const REQUEST_MS_MAX = 10_000;
@@ -110,4 +109,66 @@ async function listen(application: NestFastifyApplication, { adminAddress, admin
 function everyAddress(): string {
   const addresses = Object.values(networkInterfaces()).flat();
   return addresses.some((address) => address?.family === 'IPv6') ? '::' : '0.0.0.0';
+}
+
+// What keeps strangers from using the admin pages through a browser, and from closing the port with idle connections.
+
+const CONNECTIONS_MAX = 100;
+
+/** Why a request is rejected. */
+export interface Rejection {
+  readonly status: number;
+  readonly error: string;
+}
+
+/** Checks the headers that a browser sends; `undefined`: the request may go on. */
+export function rejectionOf({ headers, method }: IncomingMessage, config: CoordinatorConfig): Rejection | undefined {
+  if (!isOwnHost(headers.host, hostNamesOf(config))) {
+    const error = `the server is not called ${headers.host}; admin.hostNames lists the names of its own`;
+    return { status: 421, error };
+  }
+  if (!isForeignWrite(method, headers)) return undefined;
+  return { status: 403, error: 'a browser sent this for a page of another origin, which may not change anything' };
+}
+
+/** Closes idle connections when there are too many. */
+export function keepRoom(server: Server): void {
+  const room = new ConnectionRoom<Socket>(CONNECTIONS_MAX);
+  // The sockets of an HTTPS server's requests are those after the handshake.
+  const event = ('setSecureContext' in server ? 'secureConnection' : 'connection') as 'connection';
+  server.on(event, (socket) => {
+    socket.once('close', () => room.closed(socket));
+    room.opened(socket);
+  });
+  server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
+    room.requestBegan(socket);
+    response.once('close', () => room.requestEnded(socket));
+  });
+}
+
+/** Members call each other by the names in the configuration. */
+function hostNamesOf({ adminHostNames, ensemble }: CoordinatorConfig): readonly string[] {
+  const members = ensemble?.members.flatMap(({ addresses }) => addresses.map(({ host }) => host)) ?? [];
+  return [...adminHostNames, ...members, hostname()];
+}
+
+const REFUSALS: ReadonlySet<number> = new Set([403, 421]);
+
+/** Records a request that changes something, and one that was refused. */
+export function auditAdmin(audit: Audit, { method = '', socket, url }: IncomingMessage, status: number): void {
+  const isRead = method === 'GET' || method === 'HEAD';
+  if (isRead && !REFUSALS.has(status)) return;
+  audit({
+    port: 'admin',
+    principals: principalsOf(socket),
+    address: plainAddress(socket.remoteAddress),
+    operation: method,
+    path: url,
+    ...(status < 400 ? { result: 'success' } : { result: 'failure', error: STATUS_CODES[status] }),
+  });
+}
+
+function principalsOf(socket: Socket): string[] {
+  const certificate = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined;
+  return certificate === undefined ? [] : [`x509:${subjectOf(certificate.raw)}`];
 }

@@ -1,9 +1,6 @@
 import { type DynamicModule, Module } from '@nestjs/common';
 import { COORDINATOR, type Coordinator } from '../server/coordinator.js';
-import { CommandsController } from './commands.controller.js';
-import { HealthController } from './health.controller.js';
-import { MetricsController } from './metrics.controller.js';
-import { OverviewController } from './overview.controller.js';
+import { CommandsController, HealthController, MetricsController, OverviewController } from './admin.controllers.js';
 
 /** The admin pages of a coordinator. */
 @Module({ controllers: [OverviewController, CommandsController, HealthController, MetricsController] })

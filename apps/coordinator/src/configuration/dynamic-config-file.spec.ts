@@ -1,9 +1,9 @@
+import { parseEnsemble } from '@corral/model';
+import { afterAll, describe, expect, it } from '@jest/globals';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from '@jest/globals';
-import { parseEnsemble } from '@corral/model';
-import { writeDynamicConfig } from './dynamic-config-file.js';
+import { writeDynamicConfig } from '../server/member/member-changes.js';
 import { loadConfiguration } from './load-configuration.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'corral-dynamic-'));

@@ -1,12 +1,11 @@
-import { readFileSync } from 'node:fs';
-import { extname, resolve } from 'node:path';
-import { applyOwnLine } from './client-place.js';
 import { ConfigurationError, type ConfigurationProblem, decodeText } from '@corral/primitives';
 import { applySettings, readSettingsFile, type WrittenValue } from '@corral/server-kit';
+import { readFileSync } from 'node:fs';
+import { extname, resolve } from 'node:path';
 import { type CoordinatorConfig, coordinatorConfigOf, problemsAmong } from './coordinator-config.js';
 import { CoordinatorSettings } from './coordinator-settings.js';
 import { checkOwnPorts, type EnsembleConfig, ensembleConfigOf } from './ensemble-config.js';
-import type { Ensemble } from './ensemble-lines.js';
+import type { Ensemble, EnsembleMember } from './ensemble-lines.js';
 import type { ConfigurationRemark, FileValues } from './file-values.js';
 import { settings } from './setting.js';
 import { readZooCfg } from './zoo-cfg.js';
@@ -87,4 +86,38 @@ function remarksAbout(candidate: CoordinatorSettings, ensemble: EnsembleConfig |
   return [
     { level: 'warn', sentence: `peerType says ${peerType}, and ${line} says ${ensemble.self.role}, which counts` },
   ];
+}
+
+// Where a member serves its clients: the file's own keys and its `server.N` line both may say so.
+
+const EVERY_ADDRESS: ReadonlySet<unknown> = new Set(['0.0.0.0', '::']);
+
+/**
+ * Gives the settings what the member's own line says behind the semicolon. As in ZooKeeper, the line counts beside `clientPort` too, and
+ * the two may not contradict each other. An address wins over no address, so that no more is opened than the file asks for.
+ */
+function applyOwnLine(
+  settings: CoordinatorSettings,
+  { id, line, client }: EnsembleMember,
+  values: readonly WrittenValue[],
+  problems: ConfigurationProblem[],
+): void {
+  if (client === undefined) return;
+  const written = (property: string): WrittenValue | undefined => values.find((value) => value.property === property);
+  const port = written('clientPort');
+  const address = written('clientAddress');
+  const contradicts = ({ key, value }: WrittenValue, own: string | number): void => {
+    const sentence = `serves clients at ${String(own)}, and ${key} says ${String(value)}; allowed: the same in both`;
+    problems.push({ key: `server.${String(id)}`, line, sentence });
+  };
+  if (port !== undefined && port.value !== client.port) contradicts(port, client.port);
+  settings.clientPort = client.port;
+  if (client.host === undefined || EVERY_ADDRESS.has(client.host)) {
+    if (address === undefined) settings.clientAddress = client.host ?? settings.clientAddress;
+    return;
+  }
+  if (address !== undefined && address.value !== client.host && !EVERY_ADDRESS.has(address.value)) {
+    contradicts(address, client.host);
+  }
+  settings.clientAddress = client.host;
 }

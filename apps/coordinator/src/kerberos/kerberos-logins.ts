@@ -2,9 +2,7 @@ import type { KerberosContext } from '@corral/member';
 import { Repeats } from '@corral/net';
 import { describeError, type Logger } from '@corral/primitives';
 import { StartFailedError } from '../server/start-failure.js';
-import { type Acceptance, Gssapi } from './gssapi.js';
-import { type Handle, loadGssapiLibrary } from './gssapi-library.js';
-import { nameOfPrincipal, type PrincipalNameOptions } from './principal-name.js';
+import { type Acceptance, Gssapi, type Handle, loadGssapiLibrary } from './gssapi.js';
 
 /** Who the server is to Kerberos. */
 export interface KerberosOptions extends PrincipalNameOptions {
@@ -104,4 +102,20 @@ class LoginContext implements KerberosContext {
     this.#gssapi.deleteContext(this.#context);
     this.#context = null;
   }
+}
+
+/** What the id of a client leaves out. */
+interface PrincipalNameOptions {
+  /** `kafka/broker1@EXAMPLE.COM` becomes `kafka@EXAMPLE.COM`. */
+  readonly isHostRemoved: boolean;
+  /** `alice@EXAMPLE.COM` becomes `alice`, if that is the realm of the server. An alice of another realm is another user. */
+  readonly isRealmRemoved: boolean;
+}
+
+/** The id of a client in ACLs of the scheme `sasl`. */
+export function nameOfPrincipal(principal: string, serverRealm: string, options: PrincipalNameOptions): string {
+  const at = principal.lastIndexOf('@');
+  const [name, realm] = at < 0 ? [principal, ''] : [principal.slice(0, at), principal.slice(at + 1)];
+  const kept = options.isHostRemoved ? name.replace(/\/.*/su, '') : name;
+  return realm === '' || (options.isRealmRemoved && realm === serverRealm) ? kept : `${kept}@${realm}`;
 }

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { nameOfPrincipal } from './principal-name.js';
+import { nameOfPrincipal } from './kerberos-logins.js';
 
 it.each([
   ['kafka/broker1@EXAMPLE.COM', false, false, 'kafka/broker1@EXAMPLE.COM'],

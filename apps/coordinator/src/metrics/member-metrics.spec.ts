@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { Histogram } from './histogram.js';
-import { MemberMetrics } from './member-metrics.js';
+import { Histogram, MemberMetrics } from './member-metrics.js';
 
 describe('Histogram', () => {
   it('counts a value in the first bucket that is not below it', () => {

@@ -2,8 +2,7 @@
 import type { EnsembleStatus, LearnerStatus, MemberMode, MemberStatus, StatusSource } from '@corral/member';
 import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
 import type { DiskSpace } from '../server/files/disk-space.js';
-import type { Histogram } from './histogram.js';
-import type { MemberMetrics } from './member-metrics.js';
+import type { Histogram, MemberMetrics } from './member-metrics.js';
 
 /** How often the event loop's delay is sampled; the default of 10 ms would wake an idle process a hundred times a second. */
 const EVENT_LOOP_SAMPLE_MS = 100;

@@ -1,32 +1,31 @@
 import { DEFAULT_MEMBER_OPTIONS, type MemberOptions, type StatusSource } from '@corral/member';
 import { answerFourLetterWord, type ServerFacts, type TlsCredentials } from '@corral/net';
 import type { Audit, Logger } from '@corral/primitives';
-import { Quarantine, TreeFileDamagedError } from '@corral/storage';
-import { ownHostAddresses, ownHostName } from './ports/own-host.js';
-import { authenticationOf, type CoreTokens, type OpenTokens } from './security/authentication-options.js';
-import { join, resolve } from 'node:path';
-import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
-import { AuditLog } from '../audit/audit-log.js';
 import type { LineLogger } from '@corral/server-kit';
+import { Quarantine, TreeFileDamagedError } from '@corral/storage';
+import { hostname, networkInterfaces } from 'node:os';
+import { join, resolve } from 'node:path';
+import { AuditLog } from '../audit/audit-log.js';
+import type { CoordinatorConfig } from '../configuration/coordinator-config.js';
 import { MemberMetrics } from '../metrics/member-metrics.js';
-import { type ClientPorts, openClientPorts } from './ports/client-ports.js';
+import { type MemberTracing, startWriteTracing } from '../tracing/start-write-tracing.js';
 import type { Coordinator, CoordinatorPhase } from './coordinator.js';
 import { diskSpaceOf } from './files/disk-space.js';
-import { openEnsembleMember } from './member/ensemble-parts.js';
-import { readEnsembleSecret } from './security/ensemble-secret.js';
-import { IdleMemory } from './idle-memory.js';
-import { startTicks } from './member-ticks.js';
 import { importApacheData } from './files/import-apache-data.js';
-import { listenWithRetry } from './ports/listen-with-retry.js';
+import { type PreparedDirectories, prepareDirectories } from './files/prepare-directories.js';
+import { memberFilesOf, type StorageLayout } from './files/storage-layout.js';
+import { IdleMemory } from './idle-memory.js';
+import { openEnsembleMember } from './member/ensemble-parts.js';
 import { openLoneMember } from './member/lone-member.js';
 import { memberProblems } from './member/member-problems.js';
-import { type PreparedDirectories, prepareDirectories } from './files/prepare-directories.js';
-import { serverFactsOf } from './server-facts.js';
 import type { ServedMember } from './member/served-member.js';
-import { memberFilesOf, type StorageLayout } from './files/storage-layout.js';
+import { type ClientPorts, openClientPorts } from './ports/client-ports.js';
+import { listenWithRetry } from './ports/listen-with-retry.js';
 import { FullDiskRecovery, hasRoom } from './repair/full-disk-recovery.js';
 import type { TreeCare } from './repair/tree-care.js';
-import { type MemberTracing, startWriteTracing } from '../tracing/start-write-tracing.js';
+import { authenticationOf, type CoreTokens, type OpenTokens } from './security/authentication-options.js';
+import { readEnsembleSecret } from './security/ensemble-secret.js';
+import { serverFactsOf } from './server-facts.js';
 import { StartFailedError } from './start-failure.js';
 
 /** The resources that exist only while the member runs. */
@@ -291,4 +290,67 @@ function memberOptionsOf(config: CoordinatorConfig): MemberOptions {
     requestsPerSecondMax: config.requestsPerSecondMax,
     bytesPerSecondMax: config.bytesPerSecondMax,
   };
+}
+
+/**
+ * The longest interval between two ticks of a busy member. It is half a step of session expiry, so a session expires less than a tenth of a
+ * second late.
+ */
+const BUSY_MS = 25;
+/** A lone server at rest ticks at this interval, because waking up is most of what it costs. */
+const RESTING_MS = 200;
+/** More requests since the last tick, or a tick that took longer, show that there is work. A platform at rest makes a few requests too. */
+const RESTING = { requestsMax: 10, tickMsMax: 1 };
+
+interface TickOptions {
+  readonly isAlone: boolean;
+  /** Containers and TTLs may have a shorter check interval. */
+  readonly intervalMsMax: number;
+  readonly requestCount: () => number;
+}
+
+/**
+ * Calls `tick` until the returned function is called. After the process has stalled, the clients' pings are waiting in the sockets. The tick
+ * runs in `setImmediate`, so that those pings are read before sessions are checked for expiry.
+ */
+function startTicks(tick: () => void, { intervalMsMax, isAlone, requestCount }: TickOptions): () => void {
+  let timer: NodeJS.Timeout | undefined;
+  let [intervalMs, seenCount, isStopped] = [0, 0, false];
+  const runEvery = (ms: number): void => {
+    if (ms === intervalMs || isStopped) return;
+    clearInterval(timer);
+    [timer, intervalMs] = [setInterval(() => setImmediate(run), Math.min(ms, intervalMsMax)), ms];
+  };
+  const run = (): void => {
+    const [startMs, newCount] = [performance.now(), requestCount() - seenCount];
+    seenCount += newCount;
+    tick();
+    const isResting = isAlone && newCount <= RESTING.requestsMax && performance.now() - startMs <= RESTING.tickMsMax;
+    runEvery(isResting ? RESTING_MS : BUSY_MS);
+  };
+  runEvery(BUSY_MS);
+  return () => {
+    isStopped = true;
+    clearInterval(timer);
+  };
+}
+
+// Returns the name of this member's machine. Clients name their machines by the same rules in `@corral/recipes`, which a server may not
+// import.
+
+function ownHostName(): string {
+  return process.env['CORRAL_HOST_NAME'] || hostname();
+}
+
+/** Returns the addresses by which other machines may know this one, which excludes loopback and link-local addresses. */
+function ownHostAddresses(): string[] {
+  try {
+    return Object.values(networkInterfaces())
+      .flatMap((entries) => entries ?? [])
+      .filter(({ address, internal }) => !internal && !/^(?:fe80:|169\.254\.)/i.test(address))
+      .map(({ address }) => address);
+  } catch {
+    // A sandbox, such as systemd's RestrictAddressFamilies, may forbid the query.
+    return [];
+  }
 }

@@ -1,7 +1,6 @@
 import type { WriteStages } from '@corral/member';
 import { OpCode, type Transaction } from '@corral/model';
-import { NO_SESSION, type Zxid } from '@corral/primitives';
-import { StageTimes } from './stage-times.js';
+import { NO_SESSION, Queue, type Zxid } from '@corral/primitives';
 
 /** Each is several spans, and when everything is slow more of them tell nothing new. */
 const SLOW_PER_SECOND_MAX = 50;
@@ -115,4 +114,30 @@ function isWrite({ change, header }: Transaction): boolean {
   if (header.sessionId === NO_SESSION) return false;
   if (change.type === OpCode.multi) return change.changes.every(({ type }) => type !== OpCode.error);
   return change.type !== OpCode.error && change.type !== OpCode.createSession && change.type !== OpCode.closeSession;
+}
+
+/** Transactions this close to each other share a time. */
+const RESOLUTION_MS = 0.05;
+/** More than wait in memory at a time. Older ones are forgotten. */
+const MARKS_MAX = 10_000;
+
+/** When transactions have passed a stage, which they do in zxid order and mostly in groups. */
+class StageTimes {
+  readonly #marks = new Queue<{ through: Zxid; readonly atMs: number }>();
+
+  note(through: Zxid, atMs: number): void {
+    const { last } = this.#marks;
+    if (last !== undefined && atMs - last.atMs < RESOLUTION_MS) {
+      last.through = through;
+      return;
+    }
+    if (this.#marks.size === MARKS_MAX) this.#marks.shift();
+    this.#marks.push({ through, atMs });
+  }
+
+  /** Undefined: the transaction has not passed yet. Forgets the transactions before it. */
+  take(zxid: Zxid): number | undefined {
+    while (this.#marks.first !== undefined && this.#marks.first.through < zxid) this.#marks.shift();
+    return this.#marks.first?.atMs;
+  }
 }

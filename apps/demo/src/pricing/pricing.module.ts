@@ -1,9 +1,22 @@
-import { LiveConfigService, CorralModule, OnConfigChange } from '@corral/nest';
+import { ConfigClass, CorralModule, LiveConfigService, OnConfigChange } from '@corral/nest';
 import { Controller, Logger, Module } from '@nestjs/common';
 import { MessagePattern, Payload } from '@nestjs/microservices';
+import { IsInt, IsString, Max, MaxLength, Min } from 'class-validator';
 import { corralOptions, NAMESPACE, settings } from '../settings.js';
-import { DiscountConfig } from './discount.config.js';
 import { PRICE, type PriceList, type PriceRequest } from './pricing.js';
+
+/** The shape of the document `discount`. Every instance rejects a release that does not fit before it applies it, and names the field to the publisher. */
+@ConfigClass('discount')
+class DiscountConfig {
+  @IsInt()
+  @Min(0)
+  @Max(90)
+  readonly percent: number = 0;
+
+  @IsString()
+  @MaxLength(40)
+  readonly label: string = 'everyday price';
+}
 
 /** Knows what things cost, today. */
 @Controller()

@@ -1,6 +1,6 @@
 import { afterEach, expect, it, jest } from '@jest/globals';
 import { datedName } from '../../backup/dated-backups.js';
-import { runBackupSchedule } from './backup-schedule.js';
+import { runBackupSchedule } from './prepare-host.js';
 
 afterEach(() => void jest.useRealTimers());
 

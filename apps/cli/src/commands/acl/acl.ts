@@ -1,9 +1,144 @@
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { defineAclOfZnode } from './acl-of-znode.js';
-import { defineRoles } from './acl-by-roles.js';
+import type { Command } from '@commander-js/extra-typings';
+import type { Client } from '@corral/client';
+import { type Acl, formatAcl, parseAcl } from '@corral/model';
+import { readAccessFile } from '../../acls/access-file.js';
+import { closeTree, NotAdminError, openTree, planClosing, planOpening } from '../../acls/change-acls.js';
+import { makeIdentity } from '../../acls/make-identity.js';
+import { type AclChange, type AclChanges, withoutHashes } from '../../acls/walk-acls.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
+import { CommandFailedError, UsageError } from '../../command.js';
+import { connected } from '../../ensemble/connection-options.js';
+import { withClient } from '../../ensemble/with-client.js';
+import { outputOption, type OutputOptions, show } from '../../output/output-option.js';
+import { tableOf } from '../../print-lines.js';
+import { descendantsOf, readSubtree } from '../znodes/read-subtree.js';
 
 /** `corral acl get|set|close|open|identity` */
 export const acl: DefineCommand = (group) => {
   defineAclOfZnode(group);
   defineRoles(group);
 };
+
+const APPLY = ['--apply', 'apply the changes; run again to resume after an interruption'] as const;
+
+/** The ACLs of a whole ensemble, by the roles in a file. */
+function defineRoles(group: Command): void {
+  connected(group.command('close'))
+    .summary('secure the tree with role-based ACLs')
+    .description('Show the ACL changes that enforce the roles in a file. Safe on a running ensemble.')
+    .argument('<file>', 'acl.yaml, as "corral init --production" writes it')
+    .option(...APPLY)
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral acl close acl.yaml', 'corral acl close acl.yaml --apply'] }))
+    .action(async (file, { apply, ...options }) => {
+      const roles = readAccessFile(file);
+      for (const key of ['failover', 'sharding'] as const) {
+        if (roles[key] !== undefined || roles.services.size < 2) continue;
+        console.error(`corral: ${file} has no "${key}", so every service can pause or change every such group`);
+      }
+      await withClient(options, async (client) => {
+        try {
+          await print(options, await (apply === true ? closeTree : planClosing)(client, roles), apply === true);
+        } catch (error) {
+          if (!(error instanceof NotAdminError)) throw error;
+          throw new CommandFailedError(`${error.message}; nothing was changed`, { cause: error });
+        }
+      });
+    });
+  connected(group.command('open'))
+    .summary('remove all access restrictions')
+    .description('Show the ACL changes that give every client full access.')
+    .option(...APPLY)
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral acl open', 'corral acl open --apply'] }))
+    .action(({ apply, ...options }) =>
+      withClient(options, async (client) => {
+        const changes = await (apply === true ? openTree : planOpening)(client);
+        if (changes !== undefined) return print(options, changes, apply === true);
+        return show(options, { applied: false, changes: [], denied: [] }, () => [
+          'no roles are in force: the ACLs are those that each program has chosen',
+        ]);
+      }),
+    );
+  group
+    .command('identity')
+    .summary('generate credentials for a program')
+    .description('Print new credentials to standard output, and their identity, for the roles file, to standard error.')
+    .argument('<name>', 'without spaces, ":" and "/"')
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral acl identity billing'] }))
+    .action(async (name, options) => {
+      if (!/^[^\s:/]+$/u.test(name))
+        throw new UsageError(`${JSON.stringify(name)} is not a valid name: no spaces, ":" or "/"`);
+      const { credentials, entry } = makeIdentity(name);
+      await show(options, { credentials, identity: entry }, () => [credentials]);
+      if (options.output === 'table') console.error(entry);
+    });
+}
+
+async function print(options: OutputOptions, { changes, denied }: AclChanges, isApplied: boolean): Promise<void> {
+  const shown = changes.map(({ from, path, to, znodeCount }) => ({
+    path,
+    znodeCount,
+    from: textOf(from),
+    to: textOf(to),
+  }));
+  const rows = shown.map(({ from, path, to, znodeCount }) => [path, String(znodeCount), from, to]);
+  await show(options, { applied: isApplied, changes: shown, denied }, () => {
+    if (rows.length === 0) return denied.length === 0 ? ['all ACLs are as they should be'] : [];
+    const table = tableOf([['PATH', 'ZNODES', 'FROM', 'TO'], ...rows]);
+    return isApplied ? table : [...table, 'nothing was changed; --apply makes these changes'];
+  });
+  const [first] = denied;
+  if (first === undefined) return;
+  throw new CommandFailedError(
+    `not permitted to see or change the ACLs of ${denied.length} znodes, such as ${first}; use an identity that is, or delete them`,
+  );
+}
+
+const textOf = (acl: AclChange['from']): string => withoutHashes(acl).map(formatAcl).join(' ');
+
+/** The ACL of a znode, as ZooKeeper's command line has it. */
+function defineAclOfZnode(group: Command): void {
+  connected(group.command('get'))
+    .summary('print the ACL of a znode')
+    .argument('<path>', 'a znode')
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral acl get /shop'] }))
+    .action(async (path, options) => {
+      const { acl } = await withClient(options, (client) => client.getAcl(path));
+      const entries = acl.map(formatAcl);
+      await show(options, entries, () => entries);
+    });
+  connected(group.command('set'))
+    .summary('change the ACL of a znode')
+    .description(
+      'Replace the ACL of a znode. An entry is SCHEME:ID:PERMISSIONS, and the permissions are letters of cdrwa: create, delete, read, write, admin.',
+    )
+    .argument('<path>', 'a znode')
+    .argument('<entries...>', 'the whole ACL')
+    .option('-r, --recursive', 'also apply to its descendants')
+    .addHelpText(
+      'after',
+      notes({
+        examples: ['corral acl set /shop world:anyone:cdrwa', 'corral acl set /shop world:anyone:cdrwa --recursive'],
+      }),
+    )
+    .action(async (path, texts, { recursive, ...options }) => {
+      const acl = texts.map(entryOf);
+      await withClient(options, (client) => setAcl(client, path, acl, recursive === true));
+    });
+}
+
+function entryOf(text: string): Acl {
+  const entry = parseAcl(text);
+  if (entry !== undefined) return entry;
+  throw new UsageError(`an entry is SCHEME:ID:PERMISSIONS, such as world:anyone:r, not ${JSON.stringify(text)}`);
+}
+
+/** The deepest first, so that the new ACL of a parent does not stop the change half-way. */
+async function setAcl(client: Client, path: string, acl: readonly Acl[], isRecursive: boolean): Promise<void> {
+  const below = isRecursive ? [...descendantsOf(await readSubtree(client, path))].reverse() : [];
+  for (const znode of below) await client.setAcl(znode.path, acl);
+  await client.setAcl(path, acl);
+}

@@ -3,8 +3,7 @@ import { type ConsulAccess, ConsulClient, ConsulSide, CorralSide, Mirror } from 
 import { decodeText } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { durationMs } from '../../command-line/parsers.js';
 import { CommandFailedError, UsageError } from '../../command.js';
 import { untilStopped } from '../../ensemble/until-stopped.js';

@@ -1,14 +1,13 @@
 import { type Command, InvalidArgumentError } from '@commander-js/extra-typings';
 import { isIP } from 'node:net';
 import type * as Operator from '../../cluster/operator/index.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { listed } from '../../command-line/parsers.js';
 import { CommandFailedError, Exit } from '../../command.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { outputOption, show } from '../../output/output-option.js';
-import { epochOfAfter } from '../../recovery/next-epoch.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
+import { epochOfAfter } from '../../recovery/new-history.js';
 
 /** `corral cluster init|restore|status|add|delete|name|client|rotate-ca|rotate-token` */
 export const cluster: DefineCommand = (group) => {

@@ -6,7 +6,6 @@ import { hostOf } from '../../host/system-host.js';
 import type { OutputOptions } from '../../output/output-option.js';
 import { printLines } from '../../print-lines.js';
 import { printable } from './as-code/plan-lines.js';
-import { ProgressLog } from './progress-log.js';
 
 /** Prints a result. */
 export type Say = (line: string) => Promise<void>;
@@ -55,4 +54,44 @@ export async function awaitRelease(
   for (const line of outcome.evidence ?? []) writeError(`evidence: ${printable(line)}\n`);
   await say(outcome.error ?? outcome.acknowledgement!.summary);
   return outcome;
+}
+
+const INTERVAL_MS = 2000;
+/** CI systems end a job that prints nothing for long. */
+const REPEAT_MS = 30_000;
+
+/** Prints the state of a wait in whole lines, few enough for a CI log. A wait that ends at once prints none. */
+class ProgressLog {
+  readonly #clock: HostClock;
+  readonly #write: (text: string) => void;
+  readonly #startedAtMs: number;
+  #line: string | undefined;
+  #interruption: string | undefined;
+  #printed: { readonly line: string; readonly atMs: number } | undefined;
+  readonly close: () => void;
+
+  constructor(clock: HostClock, write: (text: string) => void) {
+    this.#clock = clock;
+    this.#write = write;
+    this.#startedAtMs = clock.nowMs();
+    this.close = clock.every(INTERVAL_MS, () => this.flush());
+  }
+
+  /** Only the last line of an interval is printed. */
+  update(line: string): void {
+    this.#line = line;
+  }
+
+  /** Replaces the line until it is called with `undefined`. */
+  interrupt(line: string | undefined): void {
+    this.#interruption = line;
+  }
+
+  /** Prints the current line now, unless it was printed recently. */
+  flush(): void {
+    const [line, atMs] = [this.#interruption ?? this.#line, this.#clock.nowMs()];
+    if (line === undefined || (line === this.#printed?.line && atMs - this.#printed.atMs < REPEAT_MS)) return;
+    this.#printed = { line, atMs };
+    this.#write(`[${Math.round((atMs - this.#startedAtMs) / 1000)} s] ${printable(line)}\n`);
+  }
 }

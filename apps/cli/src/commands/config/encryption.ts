@@ -4,14 +4,14 @@ import { FORMATS, sourceFormatOf } from '@corral/importers';
 import type { Scope } from '@corral/live-config';
 import { checkScope, describeScope } from '@corral/live-config/internal';
 import { writeFileSync } from 'node:fs';
-import { notes } from '../../command-line/help-text.js';
+import { notes } from '../../command-line/command-table.js';
 import { Exit, ExitCode, UsageError } from '../../command.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { problemIn } from '../../platform/with-api.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 import { keyFileOption, keyOf, ofScope, printWarnings } from './document-options.js';
-import { readText } from './read-text.js';
+import { readText } from './read-spec.js';
 import { isRejection, requireReleases, withStore, withWritableStore } from './with-store.js';
 
 interface Reencrypted {

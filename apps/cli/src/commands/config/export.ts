@@ -2,14 +2,14 @@ import type { Command } from '@commander-js/extra-typings';
 import type { ConfigApi } from '@corral/api';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { notes } from '../../command-line/command-table.js';
 import { CommandFailedError } from '../../command.js';
-import { notes } from '../../command-line/help-text.js';
-import { viaPlatform } from '../../platform/platform-options.js';
-import { Progress } from '../../output/progress.js';
 import { outputOption, show } from '../../output/output-option.js';
+import { Progress } from '../../output/progress.js';
+import { viaPlatform } from '../../platform/platform-options.js';
+import { exportPathOf, schemaPathOf } from './as-code/read-folder.js';
 import { contentsOf } from './stored-scopes.js';
 import { withStore } from './with-store.js';
-import { exportPathOf, schemaPathOf } from './as-code/read-folder.js';
 
 /** `corral config export NAMESPACE DIR` */
 export function defineExport(parent: Command): void {

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { rememberedName } from './file-name.js';
+import { rememberedName } from './publish.js';
 
 it('tells files of one name apart, and names a file alike in every checkout', () => {
   const root = mkdtempSync(join(tmpdir(), 'corral-file-name-'));

@@ -1,11 +1,17 @@
+import type { Command } from '@commander-js/extra-typings';
 import { type ConfigApi, isProblem, ProblemError, type ScopeContents } from '@corral/api';
 import { inBatches } from '@corral/api/internal';
 import type { DesiredScope, ReleasePlan } from '@corral/live-config';
 import { describeScope, documentId } from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
+import { CommandFailedError, Exit } from '../../command.js';
+import { withoutControls } from '../../output/coloured-diff.js';
+import { outputOption, show } from '../../output/output-option.js';
 import { Progress } from '../../output/progress.js';
+import { viaPlatform } from '../../platform/platform-options.js';
+import { tableOf } from '../../print-lines.js';
 import type { Release } from './as-code/checked-plan.js';
-import { printWarnings } from './document-options.js';
+import { keyFileOption, printWarnings } from './document-options.js';
 import type { StoredScopes } from './stored-scopes.js';
 import { isRejection } from './with-store.js';
 
@@ -22,7 +28,7 @@ export interface ImportedScope extends DesiredScope {
 }
 
 /** The namespace and the comment of an import. */
-export interface ImportTarget {
+interface ImportTarget {
   readonly namespace: string;
   readonly comment: string;
   readonly dryRun?: boolean | undefined;
@@ -30,7 +36,7 @@ export interface ImportTarget {
 }
 
 /** What has become of an application. */
-export interface ImportResult {
+interface ImportResult {
   readonly scope: string;
   readonly documents: readonly string[];
   readonly result: string;
@@ -187,4 +193,49 @@ function changedOf(present: ScopeContents, { documents, schemas = {} }: DesiredS
       Object.entries(schemas).filter(([name, schema]) => !isDeepStrictEqual(present.schemas[name], schema)),
     ),
   };
+}
+
+/**
+ * Prints the table of releases, and then the warnings, because the table alone would suggest that everything was imported.
+ * @throws Exit if a release failed
+ */
+export async function showImport(
+  options: Parameters<typeof show>[0],
+  results: readonly ImportResult[],
+  warnings: readonly string[],
+): Promise<void> {
+  await show(options, results, () =>
+    tableOf([
+      ['scope', 'documents', 'result'],
+      ...results.map((row) => [row.scope, row.documents.join(' '), row.result]),
+    ]),
+  );
+  printNotes(warnings);
+  if (results.some(({ isFailed }) => isFailed)) throw new Exit();
+}
+
+export function printNotes(lines: readonly string[] = []): void {
+  for (const line of lines) console.error(`corral: ${withoutControls(line)}`);
+}
+
+/** Defines an import with the flags that all have. */
+export const importCommand = (group: Command, name: string, what: string, description: string) =>
+  viaPlatform(group.command(name))
+    .summary(what)
+    .description(`Release ${what}, one release for each application. ${description}Unchanged documents are skipped.`)
+    .argument('<path>', what)
+    .option('--dry-run', 'preview without publishing')
+    .option('--force', 'import although some keys or files are skipped, or running replicas reject the result')
+    .addOption(keyFileOption())
+    .addOption(outputOption());
+
+/** @throws CommandFailedError if an import would leave something out, and its user has not accepted that */
+export function refuseSkipping(
+  skipped: readonly string[],
+  options: { readonly dryRun?: boolean; readonly force?: boolean },
+): void {
+  if (skipped.length > 0 && options.force !== true && options.dryRun !== true)
+    throw new CommandFailedError(
+      withoutControls(`${skipped.join('; ')}; nothing was released. To import the rest, pass --force`),
+    );
 }

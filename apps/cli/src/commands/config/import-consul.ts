@@ -1,5 +1,6 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import { encodeKeyTable, KEY_TABLE, placeOfKey, scopeOfKey } from '@corral/consul';
+import { type ConfigApi, isProblem } from '@corral/api';
+import { encodeKeyTable, isLooseScope, KEY_TABLE, parseAsTexts, placeOfKey, scopeOfKey } from '@corral/consul';
 import {
   CONSUL_FORMATS,
   type ConsulOptions,
@@ -10,22 +11,29 @@ import {
   type ExportedKey,
   type ImportedDocument,
   keysByScope,
-  type PresentScope,
+  type PresentDocument,
+  PresentScope,
   readExports,
   readFiles,
   selectKeys,
   some,
   tableAfter,
 } from '@corral/importers';
-import { checkScope, describeScope } from '@corral/live-config/internal';
-import { notes } from '../../command-line/help-text.js';
+import type { DocumentKey, Scope } from '@corral/live-config';
+import {
+  checkScope,
+  describeScope,
+  ENCRYPT_MARK,
+  hasEncryptedValues,
+  levelsOf,
+  type StoredDocument,
+} from '@corral/live-config/internal';
+import { notes } from '../../command-line/command-table.js';
 import { listed } from '../../command-line/parsers.js';
 import { CommandFailedError } from '../../command.js';
 import { withoutControls } from '../../output/coloured-diff.js';
-import { importAll, type ImportedScope } from './import-all.js';
+import { importAll, importCommand, type ImportedScope, printNotes, refuseSkipping, showImport } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
-import { importCommand, printNotes, refuseSkipping, showImport } from './import-output.js';
-import { PresentScopes } from './present-scopes.js';
 import { StoredScopes } from './stored-scopes.js';
 import { withWritableStore } from './with-store.js';
 
@@ -116,4 +124,61 @@ function convertedDocuments(
   const own = conversion.documents.filter(({ application }) => application === scope.application);
   const table = encodeKeyTable(scope, tableAfter(present, keys, conversion));
   return [...own.map((document) => present.merge(document)), { name: KEY_TABLE, format: 'text', content: table }];
+}
+
+/** Reads what the scopes have before an import of Consul's keys. Each scope is read once. */
+class PresentScopes {
+  /** The release that each scope had when it was read, by the scope's name. */
+  readonly releases = new Map<string, number>();
+  readonly #scopes = new Map<string, PresentScope>();
+
+  constructor(private readonly stored: StoredScopes) {}
+
+  async read(scope: Scope): Promise<PresentScope> {
+    const name = describeScope(scope);
+    if (!this.#scopes.has(name)) this.#scopes.set(name, await this.#load(scope));
+    return this.#scopes.get(name)!;
+  }
+
+  async #load(scope: Scope): Promise<PresentScope> {
+    const { store } = this.stored;
+    const { documents: stored, release, schemas } = await this.stored.read(scope);
+    this.releases.set(describeScope(scope), release);
+    const documents: PresentDocument[] = [];
+    for (const each of stored)
+      documents.push(await readDocument(store, { ...scope, name: each.name, profile: each.profile }, each));
+    const inherits = scope.application !== undefined && !isLooseScope(scope);
+    const defaults = inherits ? await this.read({ namespace: scope.namespace }) : undefined;
+    return new PresentScope(scope, documents, new Map(Object.entries(schemas)), defaults);
+  }
+}
+
+async function readDocument(
+  store: ConfigApi,
+  key: DocumentKey & Scope,
+  stored: StoredDocument,
+): Promise<PresentDocument> {
+  const revealed = hasEncryptedValues(stored.content) ? await reveal(store, key, stored) : stored;
+  const clear =
+    revealed === stored || stored.encrypted ? revealed.content : revealed.content.replaceAll(ENCRYPT_MARK, '');
+  const level = levelsOf([{ ...stored, content: clear, encrypted: false }])[0]!;
+  return {
+    ...level,
+    value: await parseAsTexts(level),
+    typed: level.value,
+    editable: stored.encrypted ? clear : stored.content,
+    isEncrypted: stored.encrypted,
+    stored: stored.content,
+    revealed: revealed.content,
+  };
+}
+
+/** Without a key ring, encrypted values keep their ciphertext, because an import that leaves them alone needs none. */
+async function reveal(store: ConfigApi, key: DocumentKey & Scope, stored: StoredDocument): Promise<StoredDocument> {
+  try {
+    return await store.revealDocument(key);
+  } catch (error) {
+    if (stored.encrypted || !isProblem(error, 'key-missing')) throw error;
+    return stored;
+  }
 }

@@ -13,14 +13,13 @@ import {
   type SourceFile,
   type SpringOptions,
 } from '@corral/importers';
-import { notes } from '../../command-line/help-text.js';
+import { notes } from '../../command-line/command-table.js';
 import { listed } from '../../command-line/parsers.js';
 import { CommandFailedError } from '../../command.js';
 import { readFolder } from './as-code/read-folder.js';
-import { importAll, type ImportedScope } from './import-all.js';
+import { importAll, importCommand, type ImportedScope, printNotes, refuseSkipping, showImport } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
 import { defineConsulImport } from './import-consul.js';
-import { importCommand, printNotes, refuseSkipping, showImport } from './import-output.js';
 import { StoredScopes } from './stored-scopes.js';
 import { withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';

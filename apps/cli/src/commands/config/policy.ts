@@ -1,15 +1,15 @@
 import type { Command } from '@commander-js/extra-typings';
-import type { Approval, PolicyRules } from '@corral/live-config';
+import type { Approval, NamespacePolicy, PolicyRules } from '@corral/live-config';
 import { describeScope, documentId } from '@corral/live-config/internal';
+import { isDeepStrictEqual } from 'node:util';
+import { notes } from '../../command-line/command-table.js';
 import { Exit } from '../../command.js';
-import { notes } from '../../command-line/help-text.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 import { diffLines, printable, stageLines } from './as-code/plan-lines.js';
 import { awaitRelease, waitingOf } from './await-release.js';
 import { confirmedOption, keyFileOption, printWarnings, waitOption } from './document-options.js';
-import { policyChangeLines } from './policy-changes.js';
 import { readSpec } from './read-spec.js';
 import { withStore } from './with-store.js';
 
@@ -99,3 +99,20 @@ const approvalTable = (approvals: readonly Approval[]): string[] =>
       decision?.reason ?? comment,
     ]),
   ]);
+
+const rulesOf = ({ strategies, ...rules }: NamespacePolicy): Map<string, unknown> =>
+  new Map([
+    ...Object.entries<unknown>(rules),
+    ...Object.entries(strategies).map(([name, spec]) => [`strategies.${name}`, spec] as const),
+  ]);
+
+/** Returns a line for each rule that differs. */
+function policyChangeLines(before: NamespacePolicy, after: NamespacePolicy): string[] {
+  const [old, fresh] = [rulesOf(before), rulesOf(after)];
+  return [...new Set([...old.keys(), ...fresh.keys()])].flatMap((name) => {
+    const sides = [old.get(name), fresh.get(name)];
+    if (isDeepStrictEqual(sides[0], sides[1])) return [];
+    const sign = sides[0] === undefined ? '+' : sides[1] === undefined ? '-' : '~';
+    return `${sign} ${name}: ${sides.flatMap((side) => JSON.stringify(side) ?? []).join(' -> ')}`;
+  });
+}

@@ -1,20 +1,22 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import { sourceFormatOf } from '@corral/importers';
+import { mergedValues, sourceFormatOf, type SpringDocument, springDocuments } from '@corral/importers';
+import type { DocumentKey } from '@corral/live-config';
 import {
   checkScope,
   documentId,
   type DocumentInfo,
   isBlank,
   limits,
+  NAME_PATTERN,
   SOURCE_FORMATS,
 } from '@corral/live-config/internal';
-import { notes } from '../../command-line/help-text.js';
+import { spawnSync } from 'node:child_process';
+import { basename, dirname, relative, resolve, sep } from 'node:path';
+import { notes } from '../../command-line/command-table.js';
 import { CommandFailedError } from '../../command.js';
 import { emergencyOption, keyFileOption, keyOf, ofScope, reapplyOption, releasing } from './document-options.js';
-import { rememberedName } from './file-name.js';
-import { readText } from './read-text.js';
+import { readText } from './read-spec.js';
 import { dryRunOption, releaseChange } from './release-change.js';
-import { isSectionOf, springSections } from './spring-sections.js';
 import { withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
 
@@ -78,4 +80,107 @@ function checkIsText(file: string, before: DocumentInfo | undefined): void {
   throw new CommandFailedError(
     `the name of ${file} tells no format, and plain text would remove all values of ${documentId(before)}; name the format with --format`,
   );
+}
+
+/**
+ * Returns the name under which Corral remembers a file. Two files with one name erase each other's keys, so it includes the folders and the
+ * repository, and leaves out what differs between checkouts. Corral recognizes a pipe, or a file at a random path, by its content.
+ */
+export function rememberedName(file: string): string {
+  if (file === '-' || /^\/(?:dev|proc)\/(?:stdin|fd|self)\b/u.test(file)) return '-';
+  const folder = git(dirname(file), 'rev-parse', '--show-prefix');
+  // A file that was rendered outside git belongs to the repository whose pipeline runs the command.
+  const repository = repositoryAt(folder === undefined ? '.' : dirname(file));
+  const path = folder === undefined ? pathOnMachine(file) : folder + basename(file);
+  const name = `${repository === undefined ? '' : `${repository}:`}${path}`;
+  return name.slice(-limits.hostLengthMax);
+}
+
+function git(cwd: string, ...args: string[]): string | undefined {
+  const { status, stdout } = spawnSync('git', args, { cwd, encoding: 'utf8' });
+  return status === 0 ? stdout.trim() : undefined;
+}
+
+/** Only the owner and the name in a URL are the same for SSH and HTTPS, and the rest may hold a password. */
+function repositoryAt(folder: string): string | undefined {
+  const url = git(folder, 'config', 'remote.origin.url');
+  if (url !== undefined)
+    return url
+      .replaceAll(/^.*@|(?:\.git)?\/?$/gu, '')
+      .split(/[:/]/u)
+      .slice(-2)
+      .join('/');
+  const root = git(folder, 'rev-parse', '--show-toplevel');
+  return root && basename(root);
+}
+
+function pathOnMachine(file: string): string {
+  const path = relative('.', file);
+  return (path.startsWith(`..${sep}`) ? resolve(file) : path).replaceAll(sep, '/');
+}
+
+// A Spring `application.yml` has sections, divided by `---`, or by `#---` in a properties file. A section may apply to some profiles only.
+// Each section becomes a document.
+
+const SPRING_FILE = /^(?:application|bootstrap)\b/u;
+const IMPORT = 'corral config import spring takes such files';
+
+interface Section extends DocumentKey {
+  readonly content: string;
+}
+
+/** Whether the document has come from a section of the file that is published under this key. */
+export const isSectionOf = ({ name, profile }: DocumentKey, document: DocumentKey): boolean =>
+  document.name.startsWith(`${name}.section-`) &&
+  (profile === undefined ? !document.name.includes('-of-') : document.name.endsWith(`-of-${profile}`));
+
+/**
+ * Splits a Spring file into its sections. Returns `undefined` for any other file, and for one without sections.
+ * @throws CommandFailedError if Corral would merge them differently
+ */
+export function springSections(
+  content: string,
+  file: string,
+  key: DocumentKey,
+  format: 'properties' | 'yaml' = 'yaml',
+): Section[] | undefined {
+  if (!/[\n\r][#!]?---/u.test(content.trimStart())) return undefined;
+  const documents = springDocuments(format, content, file);
+  const hasProfiles = documents.some(({ activation }) => activation !== undefined);
+  // A properties file without profiles is not split, because it means the same either way.
+  if (documents.length < 2 || !(hasProfiles || (format === 'yaml' && SPRING_FILE.test(basename(file)))))
+    return undefined;
+  if (hasProfiles && key.profile !== undefined)
+    throw new CommandFailedError(`${file} names its own profiles; publish it without --profile`);
+  checkMergesAlike(documents, file);
+  const sections = documents.flatMap(({ activation = [key.profile], content: text }, index) => {
+    // The number is padded, because documents are merged in the order of their names.
+    const section = `${key.name}.section-${String(index + 1).padStart(3, '0')}${key.profile === undefined ? '' : `-of-${key.profile}`}`;
+    return activation.map((profile) => ({
+      name: index === 0 && profile === key.profile ? key.name : section,
+      profile,
+      content: text,
+    }));
+  });
+  return documents[0]!.activation === undefined
+    ? sections
+    : [{ ...key, content: format === 'yaml' ? '{}\n' : '' }, ...sections];
+}
+
+/**
+ * Throws if Corral would merge the sections differently. In Corral, a profile's value always wins over a general one, whereas in Spring the
+ * later section wins.
+ */
+function checkMergesAlike(documents: readonly SpringDocument[], file: string): void {
+  const ofProfiles = new Set<string>();
+  for (const document of documents) {
+    const expression = document.activation?.find((each) => each === 'default' || !NAME_PATTERN.test(each));
+    if (expression !== undefined)
+      throw new CommandFailedError(`${file} has a section for "${expression}", which is no plain profile; ${IMPORT}`);
+    for (const name of mergedValues([document]).keys()) {
+      if (document.activation !== undefined) ofProfiles.add(name);
+      else if (ofProfiles.has(name))
+        throw new CommandFailedError(`${file} sets ${name} for all profiles after it has set it for one; ${IMPORT}`);
+    }
+  }
 }

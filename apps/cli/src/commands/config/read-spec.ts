@@ -1,6 +1,7 @@
 import { isBlank, parseContent } from '@corral/live-config/internal';
 import { durationMs } from '../../command-line/parsers.js';
 import { UsageError } from '../../command.js';
+import { dataOf } from '../../data-of.js';
 import { readTextFile } from '../../read-text-file.js';
 
 const DURATIONS = new Set(['soakMs', 'watchMs', 'gateTimeoutMs']);
@@ -25,4 +26,9 @@ function durationIn(file: string, key: string, text: string): number {
   } catch (error) {
     throw new UsageError(`${file}: ${key} is ${JSON.stringify(text)}. ${(error as Error).message}`);
   }
+}
+
+/** The text of a file, or of standard input for `-`. @throws CommandFailedError */
+export async function readText(file: string): Promise<string> {
+  return file === '-' ? readTextFile('standard input', await dataOf('-')) : readTextFile(file);
 }

@@ -1,17 +1,16 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { ScopeList } from '@corral/api';
 import { checkScope, describeScope, documentId } from '@corral/live-config/internal';
-import { CommandFailedError } from '../../command.js';
-import { notes } from '../../command-line/help-text.js';
+import { notes } from '../../command-line/command-table.js';
 import { listed, wholeNumber } from '../../command-line/parsers.js';
-import { viaPlatform } from '../../platform/platform-options.js';
+import { CommandFailedError } from '../../command.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { outputOption, show } from '../../output/output-option.js';
+import { viaPlatform } from '../../platform/platform-options.js';
 import { problemIn } from '../../platform/with-api.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 import { keyFileOption, keyOf, ofScope } from './document-options.js';
-import { describeRejections } from './rejections.js';
-import { noConfiguration, requireReleases, withStore } from './with-store.js';
+import { describeRejections, noConfiguration, requireReleases, withStore } from './with-store.js';
 
 export function defineReads(parent: Command): void {
   viaPlatform(parent.command('list'))

@@ -1,10 +1,10 @@
 import type { Command } from '@commander-js/extra-typings';
-import { type ConfigApi } from '@corral/api';
+import type { ConfigApi } from '@corral/api';
 import type { ReleaseInfo, ReleasePlan, ReleaseResult, ScopeStatus } from '@corral/live-config';
 import { checkScope } from '@corral/live-config/internal';
-import { CommandFailedError, Exit, UsageError } from '../../command.js';
-import { notes } from '../../command-line/help-text.js';
+import { notes } from '../../command-line/command-table.js';
 import { wholeNumber } from '../../command-line/parsers.js';
+import { CommandFailedError, Exit, UsageError } from '../../command.js';
 import { show } from '../../output/output-option.js';
 import { diffLines, printable } from './as-code/plan-lines.js';
 import { awaitRelease, waitingOf } from './await-release.js';

@@ -1,12 +1,12 @@
 import type { Command } from '@commander-js/extra-typings';
 import { checkScope } from '@corral/live-config/internal';
+import { notes } from '../../command-line/command-table.js';
 import { UsageError } from '../../command.js';
-import { notes } from '../../command-line/help-text.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { parseSchema } from './as-code/read-folder.js';
 import { ofScope } from './document-options.js';
+import { readText } from './read-spec.js';
 import { releaseChange } from './release-change.js';
-import { readText } from './read-text.js';
 import { withStore } from './with-store.js';
 
 const DESCRIPTION = `Print the JSON Schema of a document, or bind a file to it as its schema. From

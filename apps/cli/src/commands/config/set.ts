@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { KeyEdit } from '@corral/live-config';
-import { notes } from '../../command-line/help-text.js';
+import { notes } from '../../command-line/command-table.js';
 import { emergencyOption, keyFileOption, keyOf, ofScope, releasing } from './document-options.js';
 import { dryRunOption, releaseChange } from './release-change.js';
 

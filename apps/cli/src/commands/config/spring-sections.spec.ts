@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { isSectionOf, springSections } from './spring-sections.js';
+import { isSectionOf, springSections } from './publish.js';
 
 const MAIN = { name: 'main' };
 const section = (profiles: string, values: string): string =>

@@ -1,12 +1,12 @@
-import { type ConfigApi, isProblem, type ProblemError, unlessMissing } from '@corral/api';
+import { type ConfigApi, isProblem, type ProblemError, type Rejection, unlessMissing } from '@corral/api';
 import { configProblem } from '@corral/api/internal';
 import { KeyRing } from '@corral/live-config';
 import { checkScope, type StoredDocument } from '@corral/live-config/internal';
 import { CommandFailedError, ExitCode, UsageError } from '../../command.js';
+import { variablesOf } from '../../ensemble/connection-options.js';
 import { localPlatformUrl } from '../../platform/local-platform.js';
 import { type PlatformOptions, platformUrlsOf } from '../../platform/platform-options.js';
 import { problemIn, withApi } from '../../platform/with-api.js';
-import { variablesOf } from '../../ensemble/connection-options.js';
 
 /** How commands about configuration reach it. */
 export interface StoreOptions extends PlatformOptions {
@@ -91,3 +91,6 @@ export function documentIfAny(
 ): Promise<StoredDocument | undefined> {
   return store.document({ ...checkScope(scope), name: key.name, profile: key.profile }).catch(unlessMissing);
 }
+
+export const describeRejections = ({ length }: readonly Rejection[]): string =>
+  `rejected by ${length} subscriber${length === 1 ? '' : 's'}`;

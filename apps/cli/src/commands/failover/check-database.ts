@@ -2,7 +2,7 @@ import { AgentSetupError, type DriverName, type Finding, readAgentConfig } from 
 import { silentLogger } from '@corral/primitives';
 import { Exit } from '../../command.js';
 import { type OutputOptions, show } from '../../output/output-option.js';
-import { type Examination, examinationLines, isObstacle } from './examination-lines.js';
+import { printable } from '../config/as-code/plan-lines.js';
 
 interface CheckOptions extends OutputOptions {
   readonly driver: DriverName;
@@ -29,4 +29,39 @@ async function examine({ config, driver: name }: CheckOptions): Promise<Examinat
     const finding: Finding = { kind: 'error', text: error.message };
     return { isExamined: false, findings: [finding] };
   }
+}
+
+/** The result of `corral failover check`. */
+interface Examination {
+  /** False if the driver cannot examine a database, or could not be set up. An `error` may also end an examination early. */
+  readonly isExamined: boolean;
+  readonly findings: readonly Finding[];
+}
+
+/** The most serious first. */
+const HEADINGS: Readonly<Record<Finding['kind'], string>> = {
+  error: 'The agent would refuse to start:',
+  unready: 'A failover would not succeed:',
+  restart: 'These require a restart of the database, at a time that you choose:',
+  change: 'The agent would change:',
+  warning: 'Warnings:',
+};
+
+export const isObstacle = ({ kind }: Finding): boolean => kind === 'error' || kind === 'unready';
+
+/** The findings by kind, then how far the examination went. */
+export function examinationLines(examination: Examination): string[] {
+  const sections = Object.entries(HEADINGS).flatMap(([kind, heading]) => {
+    const items = examination.findings.filter((finding) => finding.kind === kind).map(({ text }) => `  - ${text}`);
+    return items.length === 0 ? [] : [heading, ...items, ''];
+  });
+  return [...sections, conclusionOf(examination)].map(printable);
+}
+
+function conclusionOf({ findings, isExamined }: Examination): string {
+  if (findings.some(({ kind }) => kind === 'error'))
+    return 'Check again after the repair: an error can hide other findings.';
+  if (!isExamined) return 'The file is valid. This driver cannot examine its database, so a failover may still fail.';
+  const scope = 'Only this server was examined; run the check on each of the others.';
+  return findings.some(isObstacle) ? scope : `Found no obstacle to a failover. ${scope}`;
 }

@@ -1,6 +1,6 @@
 import type { Finding } from '@corral/agent';
 import { expect, it } from '@jest/globals';
-import { examinationLines, isObstacle } from './examination-lines.js';
+import { examinationLines, isObstacle } from './check-database.js';
 
 const KINDS = ['warning', 'change', 'restart', 'unready', 'error'] as const;
 

@@ -1,10 +1,10 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { HoldingKind } from '@corral/api';
-import { notes } from '../../command-line/help-text.js';
+import { notes } from '../../command-line/command-table.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { withApi } from '../../platform/with-api.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 
 /** `list` and `status`, which locks, elections and semaphores have in common. */
 export function defineHeld(group: Command, kind: HoldingKind, example: string): void {

@@ -1,11 +1,10 @@
 import type { JobHistory, JobRun } from '@corral/recipes/internal';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { CommandFailedError } from '../../command.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { withApi } from '../../platform/with-api.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 
 const HEADING = ['job', 'due', 'state', 'process', 'attempt', 'took', 'error'];
 

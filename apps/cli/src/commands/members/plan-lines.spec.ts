@@ -1,7 +1,7 @@
-import { expect, it } from '@jest/globals';
 import { parseEnsemble } from '@corral/model';
+import { expect, it } from '@jest/globals';
 import { CHANGES } from './member-change.js';
-import { planLines } from './plan-lines.js';
+import { planLines } from './members.js';
 
 const ensemble = parseEnsemble(
   [1, 2, 3].map((id) => `server.${id}=h${id}:1:2;3`).join('\n') + '\nserver.4=h4:1:2:observer;3\nversion=5',

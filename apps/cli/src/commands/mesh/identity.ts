@@ -1,14 +1,14 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { IssuedCertificate } from '@corral/identity';
 import type { PlatformClient, Schemas } from '@corral/platform-client';
-import { notes } from '../../command-line/help-text.js';
+import { notes } from '../../command-line/command-table.js';
 import { UsageError } from '../../command.js';
 import { untilStopped } from '../../ensemble/until-stopped.js';
 import { hostOf } from '../../host/system-host.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { type PlatformOptions, platformUrlsOf, viaPlatform } from '../../platform/platform-options.js';
+import { tableOf } from '../../print-lines.js';
 import { readTextFile } from '../../read-text-file.js';
-import { tableOf } from '../../table.js';
 
 const DEFAULT_URL = 'http://127.0.0.1:8181';
 

@@ -1,20 +1,23 @@
 import { type Command, Option } from '@commander-js/extra-typings';
+import { nearest } from '@corral/primitives';
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { hostname } from 'node:os';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { listed } from '../../command-line/parsers.js';
 import { UsageError } from '../../command.js';
-import { connected } from '../../ensemble/connection-options.js';
+import { ensembleNames } from '../../completion/ensemble-names.js';
+import { namesServer } from '../../ensemble/connect-options.js';
+import { connected, type ConnectionOptions, DEFAULT_SERVER } from '../../ensemble/connection-options.js';
 import {
   type BootstrapSettings,
   envoyBootstrap,
   grpcBootstrap,
   grpcNodeBootstrap,
   type InstanceTls,
+  rereadablePath,
 } from '../../mesh/bootstrap-files.js';
 import { hostPort, ipPort, upstreamOf } from '../../mesh/sidecar-flags.js';
-import { similarService } from '../../mesh/similar-service.js';
-import { rereadablePath } from '../../mesh/token-filter.js';
 import { readTextFile } from '../../read-text-file.js';
 import { defineCheck } from './check.js';
 import { defineIdentityCommands } from './identity.js';
@@ -148,4 +151,26 @@ function instanceTlsOf({ for: reader, instanceCa, certificate, key }: TlsOptions
   if ((certificate === undefined) !== (key === undefined)) throw new UsageError('give both --certificate and --key');
   if (instanceCa === undefined) throw new UsageError('--certificate requires --instance-ca');
   return { caFile: instanceCa, certificateFile: certificate, keyFile: key };
+}
+
+/** The registered service that a name is probably meant for; `undefined` if it is registered itself, or no ensemble answers. */
+async function similarService(service: string, options: ConnectionOptions): Promise<string | undefined> {
+  // The file may be written where there is no ensemble, and a client would try for seconds.
+  if (!namesServer(options) && !(await isDefaultServerUp())) return undefined;
+  const services = await ensembleNames.namesBelow('/services', options);
+  return services.includes(service) ? undefined : nearest(service, services);
+}
+
+async function isDefaultServerUp(): Promise<boolean> {
+  const [host, port] = DEFAULT_SERVER.split(':');
+  const socket = connect({ host: host!, port: Number(port), timeout: 1000 });
+  socket.once('timeout', () => socket.destroy(new Error('no answer')));
+  try {
+    await once(socket, 'connect');
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+  }
 }

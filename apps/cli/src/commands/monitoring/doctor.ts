@@ -1,16 +1,16 @@
 import { InvalidOptionError } from '@corral/client';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { Exit } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
-import type { Facts } from '../../doctor/facts.js';
-import { type Finding, summaryOf } from '../../doctor/finding.js';
+import { type Facts, type Finding, summaryOf } from '../../doctor/facts.js';
 import { judge } from '../../doctor/rules/judge.js';
-import { fleetProblems } from '../../doctor/survey/fleet-problems.js';
 import { surveyDefaults, surveyFile, surveyServers } from '../../doctor/survey/survey.js';
 import { connectOptionsOf, namesServer } from '../../ensemble/connect-options.js';
 import { connected, type ConnectionOptions } from '../../ensemble/connection-options.js';
 import { usageErrorOf } from '../../ensemble/errors-in-words.js';
 import { outputOption, show } from '../../output/output-option.js';
+import { localPlatformUrl } from '../../platform/local-platform.js';
+import { platformUrlsOf } from '../../platform/platform-options.js';
+import { withPlatform } from '../../platform/with-platform.js';
 
 const DESCRIPTION = `Check for security and reliability problems. With a file, checks that local
 server or platform. Otherwise checks the ensemble of --server, which may be Apache ZooKeeper. Tests
@@ -61,4 +61,29 @@ function textOf(findings: readonly Finding[]): string[] {
     '',
   ]);
   return [...lines, summaryOf(findings)];
+}
+
+/** Returns the problems of the console's overview. They are warnings, because a team's failing service is no fault of the installation. */
+async function fleetProblems(options: ConnectionOptions, { names }: Facts): Promise<Finding[]> {
+  const urls = platformUrlsOf(options) ?? [(await localPlatformUrl(options)) ?? []].flat();
+  if (urls.length === 0) return [];
+  const fix = `see ${urls[0]}`;
+  const judged = names.flatMap(({ collisions = [] }) => collisions);
+  try {
+    const { problems } = await withPlatform(urls, options, (platform) =>
+      platform.request('get', '/v1/overview/problems', {}),
+    );
+    return problems
+      .filter(({ text }) => !judged.some((collision) => text.startsWith(collision.text)))
+      .map(({ kind, name, text }) => ({
+        severity: 'warning',
+        // Services choose these texts, so they must not reach a terminal as control characters.
+        where: `${kind} ${name}`.replaceAll(/\p{Cc}/gu, '?'),
+        why: text.replaceAll(/\p{Cc}/gu, '?'),
+        fix,
+      }));
+  } catch (error) {
+    const why = `The state of the services is unknown: ${(error as Error).message}.`;
+    return [{ severity: 'warning', where: urls.join(','), why, fix: 'check the platform and the token' }];
+  }
 }

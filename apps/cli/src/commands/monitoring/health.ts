@@ -1,11 +1,10 @@
+import { sendFourLetterWord } from '@corral/net';
 import { get as httpGet, type IncomingMessage } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import { text as textOf } from 'node:stream/consumers';
 import type { ConnectionOptions } from 'node:tls';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { Exit, UsageError } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
-import { sendFourLetterWord } from '@corral/net';
 import { outputOption, show } from '../../output/output-option.js';
 import { settingsFileOf } from '../../start/program.js';
 

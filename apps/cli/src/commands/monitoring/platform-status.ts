@@ -1,7 +1,7 @@
 import type { Client } from '@corral/client';
 import { Registry } from '@corral/registry';
 import { listPlatforms } from '@corral/registry/internal';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 
 export interface PlatformRow {
   readonly platform: string;

@@ -1,15 +1,25 @@
-import { parseConnectString } from '@corral/client';
+import { type Command, InvalidArgumentError } from '@commander-js/extra-typings';
+import { localAuthor } from '@corral/api/internal';
+import {
+  CallTimeoutError,
+  type Client,
+  parseConnectString,
+  UnimplementedError,
+  UnknownSessionError,
+} from '@corral/client';
+import { endSession, readSessions } from '@corral/client/internal';
 import { sendFourLetterWord } from '@corral/net';
+import { formatSessionId, NO_SESSION, type SessionId, sessionIdOf } from '@corral/primitives';
+import { Journal } from '@corral/recipes/internal';
+import type { SessionReport } from '@corral/wire';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { CommandFailedError } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
 import { connectOptionsOf, tlsOf } from '../../ensemble/connect-options.js';
 import { connected, type ConnectionOptions } from '../../ensemble/connection-options.js';
-import { withMemberClients } from '../../ensemble/member-clients.js';
-import { sessionsAt, type SessionRow } from '../../ensemble/sessions.js';
+import { type MemberClient, withMemberClients } from '../../ensemble/member-clients.js';
+import { withClient } from '../../ensemble/with-client.js';
 import { outputOption, show } from '../../output/output-option.js';
-import { tableOf } from '../../table.js';
-import { defineClose } from './close-session.js';
+import { tableOf } from '../../print-lines.js';
 
 const DESCRIPTION = `Show the sessions of clients, and the members that they are connected to.
 Requires the admin permission on /zookeeper.
@@ -90,3 +100,106 @@ function ephemeralsIn(dump: string, session: string): string[] {
   const end = lines.findIndex((line, i) => i >= from && !line.startsWith('\t'));
   return lines.slice(from, end < 0 ? undefined : end).map((line) => line.trim());
 }
+
+const CLOSE_SESSION_DESCRIPTION = `Close the session of another client. Its ephemeral znodes are deleted, and with
+them its locks and registrations; it begins a new session. Requires a Corral member and the admin
+permission on /zookeeper.`;
+
+/** `corral session close ID` */
+function defineClose(group: Command): void {
+  connected(group.command('close'))
+    .summary('close the session of another client')
+    .description(CLOSE_SESSION_DESCRIPTION)
+    .argument('<session>', 'its id, as "corral session list" prints it', parseSession)
+    .addHelpText('after', notes({ examples: ['corral session close 0x10000abcd0000'] }))
+    .action((id, options) =>
+      withClient(options, async (client) => {
+        try {
+          await endSession(client, id);
+          const journal = new Journal(client, (error) =>
+            console.error(`corral: the journal lacks the change: ${String(error)}`),
+          );
+          journal.record({ kind: 'session', name: formatSessionId(id), text: 'closed the session' }, localAuthor());
+          await journal.flush();
+        } catch (error) {
+          if (error instanceof UnknownSessionError) {
+            throw new CommandFailedError(`there is no session ${formatSessionId(id)}`, { cause: error });
+          }
+          if (!(error instanceof UnimplementedError)) throw error;
+          throw new CommandFailedError('Apache ZooKeeper cannot close the session of another client', { cause: error });
+        }
+      }),
+    );
+}
+
+function parseSession(text: string): SessionId {
+  if (/^0x[\da-f]{1,16}$/i.test(text)) return sessionIdOf(BigInt(text));
+  throw new InvalidArgumentError('It must be an id such as 0x10000abcd0000.');
+}
+
+const PAGE = 1_000;
+const ANSWER_MS_MAX = 5_000;
+
+/** A session, and the member that its client is connected to; none while the client is away. */
+interface SessionRow {
+  readonly session: string;
+  readonly client: string;
+  readonly member: string;
+  readonly timeoutMs: number;
+  readonly requests: number;
+  readonly latencyMs: number;
+  readonly ephemeralCount: number;
+  /** The first of them. */
+  readonly ephemerals: readonly string[];
+}
+
+/** The sessions of all clients but `own`. `undefined`: a member is not Corral's, and cannot tell. Members that do not answer are told on standard error. */
+async function sessionsAt(
+  members: readonly MemberClient[],
+  own: readonly Client[],
+): Promise<SessionRow[] | undefined> {
+  const rows = new Map<string, SessionRow>();
+  const ask = async ({ address, client }: MemberClient): Promise<void> => {
+    try {
+      for (const report of await allSessions(client)) {
+        if (report.connection !== undefined || !rows.has(report.id)) rows.set(report.id, rowOf(report, address));
+      }
+    } catch (error) {
+      if (!(error instanceof CallTimeoutError)) throw error;
+      console.error(`corral: ${address} does not answer; its clients seem to be away`);
+    }
+  };
+  try {
+    await Promise.all(members.map(ask));
+  } catch (error) {
+    if (error instanceof UnimplementedError) return undefined;
+    throw error;
+  }
+  for (const { sessionId } of own) rows.delete(formatSessionId(sessionId));
+  return [...rows.values()].sort((a, b) => (a.session < b.session ? -1 : 1));
+}
+
+async function allSessions(client: Client): Promise<SessionReport[]> {
+  const all: SessionReport[] = [];
+  for (let after: SessionId = NO_SESSION; ;) {
+    const { sessions } = await readSessions(client, { after, limit: PAGE }, { timeoutMs: ANSWER_MS_MAX });
+    all.push(...sessions);
+    const last = sessions.at(-1);
+    if (last === undefined || sessions.length < PAGE) return all;
+    after = sessionIdOf(BigInt(last.id));
+  }
+}
+
+const rowOf = (
+  { connection, ephemeralCount, ephemerals, id, timeoutMs }: SessionReport,
+  member: string,
+): SessionRow => ({
+  session: id,
+  client: connection?.address ?? 'away',
+  member: connection === undefined ? '' : member,
+  timeoutMs,
+  requests: connection?.requestCount ?? 0,
+  latencyMs: Math.round((connection?.latencyMsAvg ?? 0) * 100) / 100,
+  ephemeralCount,
+  ephemerals,
+});

@@ -1,15 +1,14 @@
+import { type MemberProblem, sendFourLetterWord } from '@corral/net';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { Exit, UsageError } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
 import { connectOptionsOf, tlsOf } from '../../ensemble/connect-options.js';
 import { connected, type ConnectionOptions, variablesOf } from '../../ensemble/connection-options.js';
 import { memberStateOf, ownCertificateProblems } from '../../ensemble/member-state.js';
 import { withClient } from '../../ensemble/with-client.js';
-import { type MemberProblem, sendFourLetterWord } from '@corral/net';
 import { hostOf } from '../../host/system-host.js';
 import { outputOption, type OutputOptions, show } from '../../output/output-option.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 
 const DEFAULT_PORT = 2181;
 

@@ -1,13 +1,12 @@
 import type { Api, EventPage, RequestOf, TimelineEvent } from '@corral/api';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { durationMs, durationText, listed } from '../../command-line/parsers.js';
 import { untilStopped } from '../../ensemble/until-stopped.js';
 import { hostOf } from '../../host/system-host.js';
 import { outputOption, type OutputOptions, show, showEvent } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { withApi } from '../../platform/with-api.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 
 const SINCE_MS = 3_600_000;
 const PAGE_SIZE = 1000;

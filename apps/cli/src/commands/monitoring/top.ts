@@ -1,11 +1,10 @@
-import { UsageError } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { durationMs, wholeNumber } from '../../command-line/parsers.js';
+import { UsageError } from '../../command.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { hostOf } from '../../host/system-host.js';
 import { outputOption, show } from '../../output/output-option.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 import { nameOf, type PathUsage, type Usage } from '../../usage/usage.js';
 
 const DESCRIPTION = `Show which paths clients read and write most, at all members, and which znodes

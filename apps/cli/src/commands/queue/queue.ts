@@ -1,16 +1,15 @@
 import type { Command } from '@commander-js/extra-typings';
 import { namesBelow } from '@corral/api/internal';
+import { CallTimeoutError } from '@corral/client';
 import { PriorityQueue } from '@corral/recipes';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { durationMs, wholeNumber } from '../../command-line/parsers.js';
 import { CommandFailedError, ExitCode } from '../../command.js';
-import { CallTimeoutError } from '@corral/client';
 import { dataOf } from '../../data-of.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { withClient } from '../../ensemble/with-client.js';
 import { outputOption, show } from '../../output/output-option.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 import { dataInWords } from '../znodes/get.js';
 
 const ROOT = '/queues';

@@ -17,14 +17,12 @@ import {
   envoyBootstrap,
   type HostPort,
   type Inbound,
+  rereadablePath,
   type SocketPath,
 } from '../../mesh/bootstrap-files.js';
-import { findEnvoy } from '../../mesh/envoy-program.js';
-import { reservePorts } from '../../mesh/free-ports.js';
-import type { ListenerPort, PortWatch } from '../../mesh/port-watches.js';
+import { type ListenerPort, type PortWatch, reservePorts } from '../../mesh/free-ports.js';
 import { hostPort, ipPort, upstreamOf } from '../../mesh/sidecar-flags.js';
-import { bypassOf, sidecarHealth } from '../../mesh/supervise-sidecar.js';
-import { rereadablePath } from '../../mesh/token-filter.js';
+import { bypassOf, findEnvoy, sidecarHealth } from '../../mesh/supervise-sidecar.js';
 import { tokenOf } from '../../platform/with-platform.js';
 import type { RunFlags } from './run-flags.js';
 import { type Place, runOptionsOf } from './run-options.js';

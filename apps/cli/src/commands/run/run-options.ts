@@ -1,13 +1,24 @@
 import { lastKnownLookup } from '@corral/client/internal';
-import type { ConfigSpec, FileSpec, RunSettings, Timing } from '@corral/run';
 import type { Probe } from '@corral/probes';
 import { defaultProcessName, withConfigScope } from '@corral/recipes/internal';
+import {
+  type ConfigSpec,
+  type Confirm,
+  type FileOwner,
+  type FileSpec,
+  programNameOf,
+  type Reload,
+  RELOAD_SIGNALS,
+  type RunSettings,
+  type Timing,
+} from '@corral/run';
 import { isGuest } from '@corral/sdk/internal';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { isIPv6 } from 'node:net';
 import { resolve } from 'node:path';
 import { UsageError } from '../../command.js';
 import { hostOf } from '../../host/system-host.js';
-import { confirmOf, impliedConfirm, impliedReload } from './confirm-flag.js';
-import { ownerOf } from './file-owner.js';
 import {
   commandOf,
   fileOf,
@@ -21,7 +32,6 @@ import {
   templateOf,
   urlOf,
 } from './flag-values.js';
-import { metricsOf } from './metrics-flag.js';
 import type { RunFlags } from './run-flags.js';
 
 const DURATION_MS_MAX = 86_400_000;
@@ -224,4 +234,95 @@ function timingOf(flags: RunFlags): Timing {
     stopTimeoutMs: ms('stopTimeout', 30_000),
     waitMs: ms('wait', 30_000, 100),
   };
+}
+
+// `--confirm`, and what it and `--reload` imply for each other.
+
+type Command = readonly string[] | undefined;
+
+const PROMETHEUS_URL = 'http://127.0.0.1:9090';
+
+/** `undefined` for `none`. @throws UsageError */
+function confirmOf(text: string, command: Command): Confirm | undefined {
+  if (text === 'none') return undefined;
+  if (isUrl(text)) return { kind: 'http', url: urlOf('--confirm', text) };
+  const [, kind, argument] = /^(\w+)(?::(.+))?$/s.exec(text) ?? [];
+  if (kind === 'postgres') return { kind, connection: argument };
+  if (kind === 'prometheus') return { kind, url: urlOf('--confirm', argument ?? PROMETHEUS_URL) };
+  if (kind !== 'nginx' && kind !== 'haproxy' && kind !== 'gunicorn') {
+    return { kind: 'command', command: commandOf('--confirm', text) };
+  }
+  if ((argument ?? command) === undefined) {
+    throw new UsageError(`a sidecar must be told the master process: --confirm ${kind}:PIDFILE`);
+  }
+  if (kind === 'gunicorn' && command?.includes('--preload') === true) {
+    throw new UsageError('with --preload, gunicorn does not load the application again; use --reload restart');
+  }
+  return { kind, pidFile: argument };
+}
+
+/** The default of `--reload`. @throws UsageError */
+function impliedReload(confirm: Confirm | undefined, command: Command): string {
+  if (confirm === undefined || confirm.kind === 'command' || confirm.kind === 'http') {
+    return command === undefined ? 'none' : 'restart';
+  }
+  if (command !== undefined) return RELOAD_SIGNALS[confirm.kind];
+  throw new UsageError(`--confirm ${confirm.kind} in a sidecar requires --reload with a command or a URL`);
+}
+
+/** The default of `--confirm`: only presets that need no address, no login and no assumption about the configuration. */
+function impliedConfirm(command: Command, reload: Reload): Confirm | undefined {
+  const kind = programNameOf(command);
+  if (kind !== 'nginx' && kind !== 'haproxy') return undefined;
+  return reload.kind === 'signal' && reload.signal === RELOAD_SIGNALS[kind] ? { kind } : undefined;
+}
+
+/** Reads `--file-owner`, with names or numbers. @throws UsageError */
+function ownerOf(text: string): FileOwner {
+  const [, user, group] = /^([^:]+)?(?::([^:]+))?$/.exec(text) ?? [];
+  if ((user ?? group) === undefined) throw new UsageError('--file-owner must be USER, USER:GROUP or :GROUP');
+  return {
+    uid: user === undefined ? undefined : idOf('passwd', user),
+    gid: group === undefined ? undefined : idOf('group', group),
+  };
+}
+
+function idOf(database: 'group' | 'passwd', name: string): number {
+  if (/^\d{1,10}$/.test(name)) return Number(name);
+  // Only getent knows directory services, and not every system has it.
+  const { status, stdout } = spawnSync('getent', [database, '--', name], { encoding: 'utf8' });
+  const file = `/etc/${database}`;
+  const lines = status === 0 ? stdout : existsSync(file) ? readFileSync(file, 'utf8') : '';
+  const id = lines
+    .split('\n')
+    .find((line) => line.startsWith(`${name}:`))
+    ?.split(':')[2];
+  if (id !== undefined) return Number(id);
+  throw new UsageError(
+    `--file-owner: there is no ${database === 'group' ? 'group' : 'user'} "${name}"; give its number`,
+  );
+}
+
+/** A path is read at the same address as the health check. @throws UsageError */
+function metricsOf(
+  { address, check, config, metrics, once, port, requestMetric, service }: RunFlags,
+  registered: string,
+): RunSettings['metrics'] {
+  if (metrics === undefined) return undefined;
+  if ((config ?? service) === undefined) throw new UsageError('--metrics requires --config or --service');
+  if (once === true) throw new UsageError('--once takes no part in rollouts, so --metrics has no effect');
+  if (!isUrl(metrics) && (!/^\/[!-~]*$/.test(metrics) || port === undefined))
+    throw new UsageError('--metrics must be a URL, or with --port a path such as /metrics');
+  const host = (service ?? address) === undefined ? '127.0.0.1' : registered;
+  const url = urlOf(
+    '--metrics',
+    isUrl(metrics) ? metrics : `http://${isIPv6(host) ? `[${host}]` : host}:${port}${metrics}`,
+  );
+  const [, metric, statusLabel] = /^([A-Za-z_]\w*)(?::(\w+))?$/.exec(requestMetric ?? '') ?? [];
+  if (requestMetric !== undefined && metric === undefined)
+    throw new UsageError('--request-metric must be NAME or NAME:LABEL, such as api_calls_total:result');
+  const probed = [url, check ?? '']
+    .filter((each) => isUrl(each) || each.startsWith('/'))
+    .map((each) => new URL(each, url).pathname);
+  return { url, metric, statusLabel, ignoredPaths: probed };
 }

@@ -1,6 +1,5 @@
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { Exit, ExitCode } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
 import { applyContext } from '../../contexts/choose-context.js';
 import { withFlags } from './run-flags.js';
 

@@ -1,9 +1,8 @@
 import { decodeText, errorCodeOf } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { CommandFailedError } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
 import { outputOption, show } from '../../output/output-option.js';
 
 /** `corral certificate NAME --ca DIR` */

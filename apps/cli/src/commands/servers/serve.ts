@@ -1,6 +1,5 @@
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
-import { requireSupportedSystem } from '../../start/supported-system.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
+import { CommandFailedError } from '../../command.js';
 
 const DESCRIPTION = `Run a server in the foreground. Without a file, it listens for clients at
 127.0.0.1:2181 and for admins at 127.0.0.1:8180, and keeps its data in ./data. It
@@ -23,3 +22,14 @@ export const serve: DefineCommand = (command) =>
       const { runServer } = await import('./run-server.js');
       await runServer(file);
     });
+
+/**
+ * A member makes new files durable by syncing their directory, which Windows does not allow.
+ * @throws CommandFailedError on native Windows
+ */
+function requireSupportedSystem(): void {
+  if (process.platform !== 'win32') return;
+  throw new CommandFailedError(
+    'the server does not run on native Windows; use WSL 2 or the container image (see docs/guide/install.md#supported-systems)',
+  );
+}

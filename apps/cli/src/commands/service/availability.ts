@@ -1,8 +1,8 @@
 import { type Command, InvalidArgumentError } from '@commander-js/extra-typings';
 import { type ServiceInstance, servingOf } from '@corral/registry';
 import { limits, type OperatorChange, takesWork } from '@corral/registry/internal';
-import { notes } from '../../command-line/help-text.js';
-import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
+import { notes } from '../../command-line/command-table.js';
+import { outputOption, type OutputOptions, show } from '../../output/output-option.js';
 import { type PlatformOptions, viaPlatform } from '../../platform/platform-options.js';
 import { explainMissing, withRegistry } from './with-registry.js';
 

@@ -2,16 +2,16 @@ import { type Command, InvalidArgumentError } from '@commander-js/extra-typings'
 import { isTransient, type RegistryApi, type RequestOf } from '@corral/api';
 import type { NamedCheckSpec, ServiceInstance } from '@corral/registry';
 import { once } from 'node:events';
-import { UsageError } from '../../command.js';
-import { notes } from '../../command-line/help-text.js';
+import { notes } from '../../command-line/command-table.js';
 import { durationMs, wholeNumber } from '../../command-line/parsers.js';
+import { UsageError } from '../../command.js';
 import { untilStopped } from '../../ensemble/until-stopped.js';
 import type { CommandHost } from '../../host/command-host.js';
 import { hostOf } from '../../host/system-host.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { metadataOption, namedPortOption, tagOption } from './filter-options.js';
-import { withRegistry } from './with-registry.js';
+import { explainMissing, withRegistry } from './with-registry.js';
 
 const DESCRIPTION = `Register an instance for a program that does not do so itself, until Ctrl-C or SIGTERM.
 With --static, the command ends at once and the instance stays until "corral service deregister".
@@ -109,4 +109,23 @@ async function keepRegistered(
   if (!ended.aborted) await once(ended, 'abort');
   denied.signal.throwIfAborted();
   await registration.leave();
+}
+
+/** `corral service deregister NAME ID` */
+export function defineDeregister(group: Command): void {
+  viaPlatform(group.command('deregister'))
+    .summary('remove a static instance')
+    .description(
+      'Remove an instance that was registered with --static. Other instances leave when their process stops.',
+    )
+    .argument('<service>', 'its name')
+    .argument('<instance>', 'its id')
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral service deregister orders-db primary'] }))
+    .action(async (service, id, options) => {
+      await withRegistry(options, (registry) =>
+        registry.deregisterStatic({ service, id }).catch(explainMissing(service, id)),
+      );
+      await show(options, { service, id }, () => [`deregistered ${service} ${id}`]);
+    });
 }

@@ -1,27 +1,30 @@
-import type { Command } from '@commander-js/extra-typings';
+import { Argument, type Command } from '@commander-js/extra-typings';
 import { withinTimeout } from '@corral/client/internal';
 import { isLoopback } from '@corral/primitives';
-import { type InstanceFilter, matchesFilter, type ServiceInstance, type ServiceUpdate } from '@corral/registry';
+import {
+  type CallGraph,
+  type InstanceFilter,
+  matchesFilter,
+  type ServiceCallers,
+  type ServiceInstance,
+  type ServiceUpdate,
+} from '@corral/registry';
 import { takesWork } from '@corral/registry/internal';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { CommandFailedError, Exit } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
 import { untilStopped } from '../../ensemble/until-stopped.js';
 import { hostOf } from '../../host/system-host.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { outputOption, show, showEvent } from '../../output/output-option.js';
 import { withProcessColumns } from '../../output/process-columns.js';
 import { type PlatformOptions, viaPlatform } from '../../platform/platform-options.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 import { isAllLocal } from '../run/own-address.js';
 import { defineAvailability } from './availability.js';
-import { defineDeregister } from './deregister.js';
 import { filterOf, metadataFilterOption, tagFilterOption } from './filter-options.js';
-import { defineRegister } from './register.js';
-import { defineReport } from './report.js';
+import { defineDeregister, defineRegister } from './register.js';
 import { defineTop } from './top.js';
-import { withRegistry } from './with-registry.js';
-import { defineCallers, setAsideLines } from './callers.js';
+import { explainMissing, withRegistry } from './with-registry.js';
 
 /** `corral service list|status|watch|register|drain|…` */
 export const service: DefineCommand = (group) => {
@@ -168,4 +171,80 @@ function changesIn(update: ServiceUpdate): string[] {
     ...update.updated.map((instance) => line('changed', instance)),
     ...update.removed.map((id) => `${'went'.padEnd(8)}${id}`),
   ];
+}
+
+/** `corral service callers [SERVICE]` */
+function defineCallers(group: Command): void {
+  viaPlatform(group.command('callers'))
+    .summary('show who calls a service')
+    .description(
+      'Show the callers of a service, with the revision that each has. Without a service, show who calls whom.',
+    )
+    .argument('[service]', 'its name')
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral service callers pricing', 'corral service callers'] }))
+    .action(async (service, options) => {
+      const found = await withRegistry<CallGraph | ServiceCallers>(options, (registry) =>
+        service === undefined ? registry.callGraph() : registry.callers({ service }),
+      );
+      await show(options, found, () => [
+        ...('edges' in found ? graphLines(found) : callerLines(found)),
+        ...tableOf(found.gaps.map((gap) => [`there may be others: ${gap}`])),
+      ]);
+    });
+}
+
+function graphLines({ edges }: CallGraph): string[] {
+  return tableOf([
+    ['from', 'to', 'callers'],
+    ...edges.map(({ callers, from = '-', to }) => [from, to, String(callers)]),
+  ]);
+}
+
+function callerLines({ callers, service, total }: ServiceCallers): string[] {
+  if (total === 0) return [`no caller of ${service} is known`];
+  const rows = callers.map(({ confirms, host = '-', kind, name, revision = '-', service: own = '-', state }) => [
+    ...[name, kind, own, host, state],
+    ...[confirms ? 'yes' : 'no', revision],
+  ]);
+  const lines = tableOf([['caller', 'kind', 'service', 'host', 'state', 'confirms', 'revision'], ...rows]);
+  return [
+    ...lines,
+    ...(total > callers.length ? [`and ${total - callers.length} more`] : []),
+    ...setAsideLines(callers),
+  ];
+}
+
+/** Returns a line for each instance that callers have set aside. */
+function setAsideLines(callers: ServiceCallers['callers']): string[] {
+  const reports = callers.flatMap(({ name, setAside = [] }) => setAside.map((each) => ({ ...each, name })));
+  const lines = [...new Set(reports.map(({ id }) => id))].map((id) => {
+    const all = reports.filter((each) => each.id === id).map(({ name, reason }) => `${name} (${reason})`);
+    return [
+      `${id} is set aside by ${all.slice(0, 3).join(', ')}${all.length > 3 ? ` and ${all.length - 3} more` : ''}`,
+    ];
+  });
+  return tableOf(lines);
+}
+
+const DESCRIPTION = `Report a TTL check of a static instance, or of one with a lease.
+The check fails unless the next report comes within its TTL. An instance with a warning still gets calls.`;
+
+/** `corral service report NAME ID CHECK HEALTH` */
+function defineReport(group: Command): void {
+  viaPlatform(group.command('report'))
+    .summary('report a TTL check of an instance')
+    .description(DESCRIPTION)
+    .argument('<service>', 'its name')
+    .argument('<instance>', 'its id')
+    .argument('<check>', 'the name of the check')
+    .addArgument(new Argument('<health>', 'the result').choices(['passing', 'warning', 'failing'] as const))
+    .option('--reason <text>', 'why it warns or fails')
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral service report orders-db replica backup passing'] }))
+    .action(async (service, id, check, health, options) => {
+      const report = { service, id, check, health, reason: options.reason };
+      await withRegistry(options, (registry) => registry.reportCheck(report).catch(explainMissing(service, id)));
+      await show(options, report, () => [`check ${check} of ${service} ${id} is ${health}`]);
+    });
 }

@@ -1,12 +1,12 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { NamedTraffic, ServiceTraffic } from '@corral/api';
+import { notes } from '../../command-line/command-table.js';
 import { CommandFailedError, UsageError } from '../../command.js';
-import { notes } from '../../command-line/help-text.js';
 import { hostOf } from '../../host/system-host.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { localPlatformUrl } from '../../platform/local-platform.js';
 import { platformUrlsOf, viaPlatform } from '../../platform/platform-options.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 
 const DESCRIPTION = `Show the requests a second, the share that fails, and the median and 95th percentile
 of the durations, for each route, job, callee and instance of a service. The instances count only

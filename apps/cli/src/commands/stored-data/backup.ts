@@ -1,6 +1,5 @@
 import { pause } from '@corral/timing';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { lifetimeMs } from '../../command-line/parsers.js';
 import { UsageError } from '../../command.js';
 import { connected } from '../../ensemble/connection-options.js';

@@ -1,14 +1,13 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
 import { type StorageLayout, storageLayoutOf } from '@corral/coordinator';
 import { errorCodeOf, formatZxid } from '@corral/primitives';
 import { exportForApache } from '@corral/storage';
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { CommandFailedError } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
 import { keyFileIn, writeKeyFile } from '../../keys/generated-key.js';
 import { withDirectoryLock } from '../../lock-directory.js';
-import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
+import { outputOption, type OutputOptions, show } from '../../output/output-option.js';
 
 const DESCRIPTION = `Write the data of a stopped server as the dataDir of an Apache ZooKeeper 3.5 or
 later: a snapshot and the later transactions. Add the myid of a member. Sessions are

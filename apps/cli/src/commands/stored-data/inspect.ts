@@ -1,11 +1,10 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Zxid } from '@corral/primitives';
 import { inspectLog, inspectTree } from '@corral/storage';
-import { CommandFailedError } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { wholeNumber } from '../../command-line/parsers.js';
-import { type OutputOptions, outputOption, showEvent } from '../../output/output-option.js';
+import { CommandFailedError } from '../../command.js';
+import { outputOption, type OutputOptions, showEvent } from '../../output/output-option.js';
 import { printLines } from '../../print-lines.js';
 
 const HOW = 'Only reads, and may run beside the server. Prints the length of data, not the data.';

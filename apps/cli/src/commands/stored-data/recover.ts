@@ -1,5 +1,4 @@
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { outputOption } from '../../output/output-option.js';
 
 const DESCRIPTION = `Go on with one member after the loss of the quorum. Run it on the machine of a stopped

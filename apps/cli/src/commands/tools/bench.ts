@@ -1,13 +1,12 @@
 import type { Client } from '@corral/client';
 import { randomUUID } from 'node:crypto';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { wholeNumber } from '../../command-line/parsers.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { withClient } from '../../ensemble/with-client.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { Progress } from '../../output/progress.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 
 const DESCRIPTION = `Measure how fast an ensemble answers one client: creates, reads, changes and deletes
 znodes below a path of its own, and removes it. Other clients notice the load.`;

@@ -1,13 +1,20 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import { resolve } from 'node:path';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
-import { UsageError } from '../../command.js';
-import { type Context, CONTEXT_VARIABLES, contextNamed, readContexts } from '../../contexts/context-file.js';
-import { writeContexts } from '../../contexts/write-contexts.js';
+import { replaceFile } from '@corral/storage';
+import { mkdirSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
+import { CommandFailedError, UsageError } from '../../command.js';
+import {
+  type Context,
+  CONTEXT_VARIABLES,
+  contextNamed,
+  type Contexts,
+  fileOf,
+  readContexts,
+} from '../../contexts/choose-context.js';
 import { outputOption, show } from '../../output/output-option.js';
+import { tableOf } from '../../print-lines.js';
 import { readTextFile } from '../../read-text-file.js';
-import { tableOf } from '../../table.js';
 
 /** `corral context set|use|list|delete` */
 export const context: DefineCommand = (group) => {
@@ -121,4 +128,17 @@ function warnOfVariables(): void {
   const names = ['CORRAL_CONTEXT', ...CONTEXT_VARIABLES].filter((name) => process.env[name]);
   if (names.length > 0)
     console.error(`corral: variables take precedence over the current context; run: unset ${names.join(' ')}`);
+}
+
+// Writing has a file of its own, because every command reads the contexts, and none should wait for the storage package to load.
+
+/** Replaces the file at once, with one that only its owner can read. */
+function writeContexts(contexts: Contexts): void {
+  const file = fileOf();
+  try {
+    mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+    replaceFile(file, Buffer.from(`${JSON.stringify(contexts, undefined, 2)}\n`), 0o600);
+  } catch (error) {
+    throw new CommandFailedError(`failed to write ${file}: ${(error as Error).message}`);
+  }
 }

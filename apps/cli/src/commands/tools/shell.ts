@@ -1,6 +1,5 @@
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { Exit, ExitCode } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
 import { connected } from '../../ensemble/connection-options.js';
 
 const DESCRIPTION = `Type commands without "corral" before them. They share one session. Tab completes, the

@@ -1,6 +1,5 @@
 import { CORRAL_COMMIT, CORRAL_VERSION, ZOOKEEPER_VERSION } from '@corral/coordinator';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { outputOption, show } from '../../output/output-option.js';
 
 /** `corral version` */

@@ -1,8 +1,7 @@
 import type { CreateMode } from '@corral/client';
-import { UsageError } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { durationMs } from '../../command-line/parsers.js';
+import { UsageError } from '../../command.js';
 import { dataOf } from '../../data-of.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { withClient } from '../../ensemble/with-client.js';

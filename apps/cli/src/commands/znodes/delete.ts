@@ -1,7 +1,6 @@
-import { UsageError } from '../../command.js';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { wholeNumber } from '../../command-line/parsers.js';
+import { UsageError } from '../../command.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { withClient } from '../../ensemble/with-client.js';
 

@@ -1,9 +1,8 @@
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { withClient } from '../../ensemble/with-client.js';
 import { outputOption, show } from '../../output/output-option.js';
-import { tableOf } from '../../table.js';
+import { tableOf } from '../../print-lines.js';
 import { descendantsOf, readSubtree, type Subtree } from './read-subtree.js';
 
 /** `corral du [PATH]` */

@@ -1,5 +1,4 @@
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { wholeNumber } from '../../command-line/parsers.js';
 import { dataOf } from '../../data-of.js';
 import { connected } from '../../ensemble/connection-options.js';

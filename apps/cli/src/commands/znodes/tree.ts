@@ -1,5 +1,4 @@
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { wholeNumber } from '../../command-line/parsers.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { withClient } from '../../ensemble/with-client.js';

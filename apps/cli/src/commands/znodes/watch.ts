@@ -1,11 +1,10 @@
 import type { Client } from '@corral/client';
-import type { DefineCommand } from '../../command-line/command-table.js';
-import { notes } from '../../command-line/help-text.js';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { connected } from '../../ensemble/connection-options.js';
 import { untilStopped } from '../../ensemble/until-stopped.js';
 import { withClient } from '../../ensemble/with-client.js';
 import { hostOf } from '../../host/system-host.js';
-import { type OutputOptions, outputOption, showEvent } from '../../output/output-option.js';
+import { outputOption, type OutputOptions, showEvent } from '../../output/output-option.js';
 import { dataInWords } from './get.js';
 
 /** `corral watch PATH` */

@@ -1,8 +1,10 @@
+import type { X509Certificate } from 'node:crypto';
 import { request } from 'node:http';
 import { request as requestTls } from 'node:https';
+import { isIP } from 'node:net';
+import { connect, type ConnectionOptions } from 'node:tls';
 import { lookUpFirst } from '../../host/look-up.js';
-import type { StrangerAccess } from '../facts.js';
-import { ANY_CERTIFICATE } from './peer-certificate.js';
+import type { CertificateFacts, StrangerAccess } from '../facts.js';
 
 const ANSWER_MS_MAX = 3_000;
 /** 503: the platform would answer if it had its ensemble. */
@@ -14,7 +16,7 @@ const ACCESS: ReadonlyMap<number | undefined, StrangerAccess> = new Map([
 ]);
 
 /** How a GET without credentials ended. */
-export interface HttpAnswer {
+interface HttpAnswer {
   readonly access: StrangerAccess;
   /** The server's clock minus this machine's, as exactly as the header `Date` tells. */
   readonly clockOffsetMs: number | undefined;
@@ -50,4 +52,41 @@ function clockOffset(date: string | undefined, beganAtMs: number, endedAtMs: num
   if (Number.isNaN(earliestMs)) return undefined;
   if (earliestMs > endedAtMs) return earliestMs - endedAtMs;
   return Math.min(0, earliestMs + 999 - beganAtMs);
+}
+
+
+/** A stranger takes every certificate. It is judged apart from what the port lets strangers do. */
+export const ANY_CERTIFICATE: ConnectionOptions = { rejectUnauthorized: false };
+
+/** The certificate that a port shows; `undefined`: it does not use TLS, or does not answer. */
+export async function peerCertificate(host: string, port: number): Promise<X509Certificate | undefined> {
+  const lookup = await lookUpFirst(host);
+  return new Promise((resolve) => {
+    const servername = isIP(host) === 0 ? host : '';
+    const socket = connect({ host, port, servername, lookup, ...ANY_CERTIFICATE });
+    const end = (certificate?: X509Certificate): void => {
+      socket.destroy();
+      resolve(certificate);
+    };
+    socket.setTimeout(ANSWER_MS_MAX, () => end());
+    socket.once('secureConnect', () => end(socket.getPeerX509Certificate()));
+    socket.on('error', () => end());
+    socket.once('close', () => end());
+  });
+}
+
+/** `hosts`: by which others call the server. */
+export function certificateFacts(
+  where: string,
+  certificate: X509Certificate,
+  hosts: readonly string[],
+): CertificateFacts {
+  const names = (host: string): boolean =>
+    (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined;
+  return {
+    where,
+    validFromMs: Date.parse(certificate.validFrom),
+    expiresAtMs: Date.parse(certificate.validTo),
+    unnamedHosts: hosts.filter((host) => !names(host)),
+  };
 }

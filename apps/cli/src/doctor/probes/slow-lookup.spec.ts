@@ -2,9 +2,8 @@ import { afterEach, expect, it, jest } from '@jest/globals';
 import dns from 'node:dns';
 import { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { askGrpc } from './ask-grpc.js';
-import { askHttp } from './ask-http.js';
-import { peerCertificate } from './peer-certificate.js';
+import { askGrpc } from '../survey/platform.js';
+import { askHttp, peerCertificate } from './ask-http.js';
 
 const PORT = 1;
 

@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { joinFacts, type PartialFacts, type PortFacts, type SettingsFile } from '../facts.js';
-import { summaryOf } from '../finding.js';
+import { joinFacts, type PartialFacts, type PortFacts, type SettingsFile, summaryOf } from '../facts.js';
 import { judge } from './judge.js';
 
 const DAY_MS = 86_400_000;

@@ -1,11 +1,11 @@
-import type { ConnectionOptions } from 'node:tls';
-import { placeOf } from '@corral/coordinator';
 import type { ClientOptions } from '@corral/client';
-import { sendFourLetterWord } from '@corral/net';
-import type { PartialFacts, PortFacts, StrangerAccess } from '../facts.js';
-import { askMember } from '../probes/ask-member.js';
+import { placeOf } from '@corral/coordinator';
+import { sendFourLetterWord, TIME_WORD } from '@corral/net';
+import type { ConnectionOptions } from 'node:tls';
+import { memberStateOf } from '../../ensemble/member-state.js';
+import type { MemberFacts, PartialFacts, PortFacts, StrangerAccess } from '../facts.js';
+import { ANY_CERTIFICATE, certificateFacts, peerCertificate } from '../probes/ask-http.js';
 import { isExposed } from '../probes/outside.js';
-import { ANY_CERTIFICATE, certificateFacts, peerCertificate } from '../probes/peer-certificate.js';
 import { readTree, type TreeReading } from '../probes/read-tree.js';
 
 /** What the operator authenticates with, where strangers are rejected. */
@@ -88,3 +88,32 @@ const hasAny = ({ auth = [], tls }: Credentials): boolean => auth.length > 0 || 
 /** The operator's options for TLS, as they are now. */
 export const tlsOptionsOf = ({ tls }: Credentials): ConnectionOptions | undefined =>
   typeof tls === 'function' ? tls() : tls;
+
+/** Apache ZooKeeper would log `TIME_WORD` as a broken request. */
+const APACHE_VERSION = /^Zookeeper version: (?!.*-corral-)/;
+
+/** What a member says of itself at its client port. */
+async function askMember(
+  host: string,
+  port: number,
+  tls: ConnectionOptions | undefined,
+): Promise<Pick<MemberFacts, 'clockOffsetMs' | 'problems' | 'state'>> {
+  const reply = await sendFourLetterWord(host, port, 'srvr', tls);
+  const { problems, state } = memberStateOf(reply);
+  if (reply.kind === 'silent' || state === 'silent') return { clockOffsetMs: undefined };
+  const clockOffsetMs = APACHE_VERSION.test(reply.text) ? undefined : await askClockOffset(host, port, tls);
+  return { state, problems, clockOffsetMs };
+}
+
+/** 0 if its time lies within the time of the request. */
+async function askClockOffset(
+  host: string,
+  port: number,
+  tls: ConnectionOptions | undefined,
+): Promise<number | undefined> {
+  const beganAtMs = Date.now();
+  const reply = await sendFourLetterWord(host, port, TIME_WORD, tls);
+  if (reply.kind === 'silent' || !/^\d+\n$/.test(reply.text)) return undefined;
+  const timeMs = Number(reply.text);
+  return timeMs - Math.min(Math.max(timeMs, beganAtMs), Date.now());
+}

@@ -11,7 +11,7 @@ import { loadTlsFiles, type TlsFiles } from '@corral/net';
 import { isLoopback } from '@corral/primitives';
 import { dirname } from 'node:path';
 import type { CertificateFacts, PartialFacts, QuorumFacts, SecretFileFacts, StrangerAccess } from '../facts.js';
-import { certificateFacts } from '../probes/peer-certificate.js';
+import { certificateFacts } from '../probes/ask-http.js';
 import { secretFile } from '../probes/secret-file.js';
 import { surveyAdminPort } from './admin-port.js';
 import { type ClientPlace, type Credentials, surveyClientPort } from './client-port.js';

@@ -1,25 +1,30 @@
+import { Client, type ClientOptions, parseConnectString } from '@corral/client';
+import { ACL_POLICY_PATH, type AclPolicy, decodeAclPolicy, parseCredentials } from '@corral/client/internal';
 import { type CoordinatorConfig, loadConfiguration, placeOf } from '@corral/coordinator';
+import { ConfigStore } from '@corral/live-config';
+import { describeScope, documentId, unmarkedSecretsOf } from '@corral/live-config/internal';
+import { Perms } from '@corral/model';
+import { loadTlsFiles, loadTrustedCertificates } from '@corral/net';
 import type { PlatformConfig } from '@corral/platform';
 import { loadPlatformConfiguration } from '@corral/platform/internal';
-import { parseCredentials } from '@corral/client/internal';
-import { loadTlsFiles, loadTrustedCertificates } from '@corral/net';
-import { decodeText } from '@corral/primitives';
+import { decodeText, silentLogger } from '@corral/primitives';
+import { readNameCollisions } from '@corral/recipes/internal';
+import { loadUnservedVersions } from '@corral/xds';
 import { existsSync, readFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { hostsOf, PORTS } from '../../cluster/cluster.js';
 import { CommandFailedError } from '../../command.js';
+import { ownCertificateProblems } from '../../ensemble/member-state.js';
 import { settingsFileOf } from '../../start/program.js';
 import { groupsIn } from '../../start/settings-groups.js';
 import { type Facts, joinFacts, type PartialFacts } from '../facts.js';
 import { askHttp } from '../probes/ask-http.js';
 import { isDenied } from '../probes/read-tree.js';
-import type { Credentials } from './client-port.js';
+import { surveyAdminPort } from './admin-port.js';
+import { type Credentials, surveyClientPort, tlsOptionsOf } from './client-port.js';
 import { surveyCoordinator } from './coordinator.js';
-import { surveyEnsemble } from './ensemble.js';
 import { faultsIn, ifUsable } from './faults.js';
-import { withNames } from './names.js';
 import { surveyPlatform } from './platform.js';
-import { surveySpringMirror } from './spring-mirror.js';
 
 /** Surveys the installation that a configuration file describes. For an invalid file, only its faults are reported. */
 export async function surveyFile(path: string, own: Credentials): Promise<Facts> {
@@ -123,4 +128,96 @@ function credentialsOf(platform: PlatformConfig, own: Credentials): Credentials 
     return loadTlsFiles({ certFile, keyFile, caFile }).credentials;
   });
   return { auth: auth ?? [], ...(tls !== undefined && { tls }), ...own };
+}
+
+/** The defaults of Corral and of Apache ZooKeeper. */
+const ADMIN_PORTS = [8180, 8080];
+
+/** Tries the members of an ensemble of which only the hosts are known. @throws InvalidOptionError */
+async function surveyEnsemble(connect: string, own: Credentials): Promise<PartialFacts[]> {
+  const { hosts } = parseConnectString(connect);
+  const names = new Set(hosts.map(({ host }) => host));
+  const parts = await Promise.all([
+    ...hosts.map(({ host, port }) => surveyClientPort({ host, port, certificateHosts: [host] }, own)),
+    ...[...names].flatMap((host) => ADMIN_PORTS.map((port) => surveyAdminPort(host, port))),
+  ]);
+  const problems = ownCertificateProblems(tlsOptionsOf(own), Date.now());
+  return [...parts, { members: [{ place: connect, members: undefined, clockOffsetMs: undefined, problems }] }];
+}
+
+const ANSWER_MS_MAX = 10_000;
+
+/** Whether the roles in force leave the mirror at `root` open. An ensemble without roles is reported as a whole. */
+async function surveySpringMirror(options: ClientOptions, root: string, where: string): Promise<PartialFacts[]> {
+  let client: Client | undefined;
+  try {
+    client = await Client.connect({ ...options, readOnly: true, logger: silentLogger }, { timeoutMs: ANSWER_MS_MAX });
+    const znode = await client.getOrUndefined(ACL_POLICY_PATH, { signal: AbortSignal.timeout(ANSWER_MS_MAX) });
+    return znode === undefined || protects(decodeAclPolicy(znode.data), root)
+      ? []
+      : [{ openMirrors: [{ where, root }] }];
+  } catch {
+    // Other surveys report an ensemble that is unreachable, or denies these credentials.
+    return [];
+  } finally {
+    await client?.close();
+  }
+}
+
+/** Without a rule of its own, the root is like any tree that services share. */
+export function protects(policy: AclPolicy, root: string): boolean {
+  const hasRule = policy.rules.some(({ paths }) => paths.includes(root));
+  return hasRule && policy.aclOf(root)!.every(({ perms }) => perms === Perms.all || perms === Perms.read);
+}
+
+const NAMES_ANSWER_MS_MAX = 5000;
+
+/**
+ * Adds the name collisions, the secrets in plain text and the unserved versions to the facts, if a member has allowed the survey to read its tree. `connect` defaults
+ * to that member.
+ */
+async function withNames(
+  found: readonly PartialFacts[],
+  own: Credentials,
+  connect?: string,
+  platform?: PlatformConfig,
+): Promise<PartialFacts[]> {
+  const [tree] = found.flatMap(({ trees = [] }) => trees);
+  if (tree === undefined) return [...found];
+  const place = connect ?? tree.place;
+  let client: Client | undefined;
+  try {
+    const options = { connect: place, ...own, readOnly: true, logger: silentLogger };
+    client = await Client.connect(options, { timeoutMs: NAMES_ANSWER_MS_MAX });
+    const collisions = await readNameCollisions(client, AbortSignal.timeout(NAMES_ANSWER_MS_MAX));
+    const roots = platform ?? (await loadPlatformConfiguration({ environment: {} }));
+    const { readUnservedVersions } = await loadUnservedVersions();
+    // Credentials may read the names and not the configuration.
+    const unservedVersions = await readUnservedVersions(client, roots, AbortSignal.timeout(NAMES_ANSWER_MS_MAX)).catch(
+      () => [],
+    );
+    const plainSecrets = await readPlainSecrets(client, roots.configRoot).catch(() => []);
+    return [...found, { names: [{ place, collisions }], plainSecrets, unservedVersions }];
+  } catch {
+    // A secured ensemble is meant to show nothing to a survey without a login, so that is no finding.
+    return own.auth?.length ? [...found, { names: [{ place, collisions: undefined }] }] : [...found];
+  } finally {
+    await client?.close();
+  }
+}
+
+/** Finds the values of the current releases that would be encrypted if they were published now. */
+async function readPlainSecrets(client: Client, root: string): Promise<Facts['plainSecrets']> {
+  const store = new ConfigStore(client, { root });
+  const found: Facts['plainSecrets'][number][] = [];
+  for (const scope of await store.listScopes()) {
+    const keys: string[] = [];
+    // Credentials may read only some of the scopes.
+    for (const key of await store.listDocuments(scope).catch(() => [])) {
+      const document = await store.getDocument(scope, key, { decrypt: false });
+      keys.push(...unmarkedSecretsOf(document).map(({ pointer }) => documentId(key) + pointer));
+    }
+    if (keys.length > 0) found.push({ scope: describeScope(scope), keys });
+  }
+  return found;
 }

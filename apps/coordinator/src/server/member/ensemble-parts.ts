@@ -1,4 +1,5 @@
 import { type EnsembleOptions, type MemberOptions, quorumsOf, serverIdsOf } from '@corral/member';
+import { type EnsembleServers, formatEnsemble, parseEnsemble } from '@corral/model';
 import {
   AllowList,
   DEFAULT_PEER_LIMITS,
@@ -7,28 +8,25 @@ import {
   type PeerLimits,
   QuorumNetwork,
 } from '@corral/net';
-import type { ServerId } from '@corral/primitives';
-import { type LostData, timingOf } from '@corral/zab';
+import type { Audit, Logger, ServerId } from '@corral/primitives';
+import { Quarantine, replaceFile } from '@corral/storage';
+import { type LostData, timingOf, type TimingSettings } from '@corral/zab';
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
 import type { EnsembleConfig } from '../../configuration/ensemble-config.js';
-import { type EnsembleServers, formatEnsemble, parseEnsemble } from '@corral/model';
-import type { Audit, Logger } from '@corral/primitives';
-import { Quarantine } from '@corral/storage';
 import type { MemberMetrics } from '../../metrics/member-metrics.js';
-import type { ClientPorts } from '../ports/client-ports.js';
-import type { EnsembleSecret } from '../security/ensemble-secret.js';
-import { heartbeatOf } from './heartbeat.js';
-import { memberListenHostOf } from '../ports/listen-address.js';
-import { listenWithRetry } from '../ports/listen-with-retry.js';
-import type { SharedPorts } from './lone-member.js';
-import { checkLogDirectory } from '../files/lost-log.js';
-import { openMemberFiles } from './open-member-files.js';
-import { REPLICA_TICK_MS, SelfHealingMember } from '../repair/self-healing-member.js';
-import type { ServedMember } from './served-member.js';
-import { endpointsOf, MemberChanges } from './member-changes.js';
-import { openPeerSecurity } from '../security/peer-security.js';
 import { memberFilesOf, type StorageLayout } from '../files/storage-layout.js';
+import type { ClientPorts } from '../ports/client-ports.js';
+import { listenWithRetry, memberListenHostOf } from '../ports/listen-with-retry.js';
+import { REPLICA_TICK_MS, SelfHealingMember } from '../repair/self-healing-member.js';
 import type { TreeCare } from '../repair/tree-care.js';
+import type { EnsembleSecret } from '../security/ensemble-secret.js';
+import { openPeerSecurity } from '../security/peer-security.js';
+import type { SharedPorts } from './lone-member.js';
+import { endpointsOf, MemberChanges } from './member-changes.js';
+import { openMemberFiles } from './open-member-files.js';
+import type { ServedMember } from './served-member.js';
 
 /** An election takes less; ZooKeeper waits as long before it takes a member for cut off. */
 const READ_ONLY_GRACE_MS_MIN = 2000;
@@ -177,4 +175,49 @@ function ensembleOptions(
       config: Buffer.from(configText),
     },
   };
+}
+
+/** A peer is given up when it has missed this many of the heartbeats that an operator has set. */
+const HEARTBEATS_MISSED_MAX = 8;
+const INTERVAL_MS = 100;
+/** A grant of a default session outlasts more than 5 s without a leader, which leaves time for the election and for reconnecting. */
+const TIMEOUT_MS_MIN = 1000;
+/** An operator who has raised `syncLimit` for a slow network gets a longer timeout in proportion. */
+const SYNC_LIMIT_SHARE = 0.1;
+/** A stalled follower holds up no write, and dropping it disconnects its clients, so a leader waits this many times as long. */
+const LEADER_PATIENCE = 3;
+
+/** Returns the heartbeat between Corral's members, or `undefined` if ZooKeeper's timeouts apply, as they always do towards its members. */
+export function heartbeatOf({
+  heartbeatMs,
+  syncLimitTicks,
+  tickMs,
+}: Pick<CoordinatorConfig, 'heartbeatMs' | 'syncLimitTicks' | 'tickMs'>): TimingSettings['heartbeat'] {
+  if (heartbeatMs > 0) return { intervalMs: heartbeatMs, timeoutMs: heartbeatMs * HEARTBEATS_MISSED_MAX };
+  const syncLimitMs = tickMs * syncLimitTicks;
+  if (heartbeatMs === 0 || syncLimitMs <= TIMEOUT_MS_MIN) return undefined;
+  const timeoutMs = Math.max(TIMEOUT_MS_MIN, syncLimitMs * SYNC_LIMIT_SHARE);
+  return {
+    // Clients count on their followers reporting them every half tick.
+    intervalMs: Math.min(INTERVAL_MS, tickMs / 2),
+    timeoutMs,
+    learnerTimeoutMs: Math.min(syncLimitMs, timeoutMs * LEADER_PATIENCE),
+  };
+}
+
+const MARK_FILE = 'separate-log';
+const MARK = Buffer.from(
+  'The data directory and the log directory each have this file. It reveals a replaced log disk.\n',
+);
+
+/**
+ * Calls `lost` if `dataLogDir` is another directory than at the last start, and marks both directories. An empty log alone proves nothing: it is
+ * also empty after a snapshot.
+ */
+function checkLogDirectory({ homeDirectory, logDirectory }: StorageLayout, lost: () => void): void {
+  const besideTree = join(homeDirectory, MARK_FILE);
+  const besideLog = join(dirname(logDirectory), MARK_FILE);
+  if (besideTree === besideLog) return;
+  if (existsSync(besideTree) && !existsSync(besideLog)) lost();
+  for (const file of [besideLog, besideTree]) if (!existsSync(file)) replaceFile(file, MARK);
 }

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { CoordinatorSettings } from '../../configuration/coordinator-settings.js';
-import { heartbeatOf } from './heartbeat.js';
+import { heartbeatOf } from './ensemble-parts.js';
 
 it.each([
   [{}, { intervalMs: 100, timeoutMs: 1000, learnerTimeoutMs: 3000 }],

@@ -1,12 +1,10 @@
-import { SessionIds, StandaloneMember, type MemberOptions, type MemberPorts } from '@corral/member';
-import { checkTreeExists, FileTransactionLog, LmdbTreeStore } from '@corral/storage';
+import { type MemberOptions, type MemberPorts, SessionIds, StandaloneMember } from '@corral/member';
 import type { Logger } from '@corral/primitives';
-import type { ServedMember } from './served-member.js';
-import { SessionIdFile } from '../sessions/session-id-file.js';
-import { HmacSessionPasswords } from '../sessions/session-passwords.js';
+import { checkTreeExists, FileTransactionLog, LmdbTreeStore } from '@corral/storage';
 import type { StorageLayout } from '../files/storage-layout.js';
-import { refuseToServe, scrubberOf, type TreeCare, verifyAtStart } from '../repair/tree-care.js';
-import type { TreeScrubber } from '../repair/tree-scrubber.js';
+import { refuseToServe, scrubberOf, type TreeCare, type TreeScrubber, verifyAtStart } from '../repair/tree-care.js';
+import { HmacSessionPasswords, SessionIdFile } from '../sessions/session-passwords.js';
+import type { ServedMember } from './served-member.js';
 
 /** What a member works with that is the same whether it is alone or not. */
 export type SharedPorts = Omit<MemberPorts, 'log' | 'store' | 'passwords' | 'sessionIds'>;

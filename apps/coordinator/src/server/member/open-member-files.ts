@@ -1,17 +1,25 @@
-import { EnsembleMember, type EnsembleOptions, type EnsemblePorts, SessionIds } from '@corral/member';
+import {
+  EnsembleMember,
+  type EnsembleOptions,
+  type EnsemblePorts,
+  SessionIds,
+  type SessionKey,
+  type SessionKeyStore,
+} from '@corral/member';
 import type { ElectionNetwork, QuorumNetwork } from '@corral/net';
-import type { Logger } from '@corral/primitives';
-import { type Quarantine, TreeChecksums, TreeFileDamagedError } from '@corral/storage';
+import { errorCodeOf, type Logger } from '@corral/primitives';
+import { type Quarantine, replaceFile, TreeChecksums, TreeFileDamagedError } from '@corral/storage';
+import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
-import type { DamageGuard } from '../repair/damage-guard.js';
 import { FileReplicaStorage } from '../files/file-replica-storage.js';
-import type { SharedPorts } from './lone-member.js';
+import type { StorageLayout } from '../files/storage-layout.js';
+import type { DamageGuard } from '../repair/damage-guard.js';
 import type { OpenedMember } from '../repair/self-healing-member.js';
 import type { TreeCare } from '../repair/tree-care.js';
-import { SessionIdFile } from '../sessions/session-id-file.js';
-import { SessionKeyFile } from '../sessions/session-key-file.js';
-import { DerivedSessionPasswords } from '../sessions/session-passwords.js';
-import type { StorageLayout } from '../files/storage-layout.js';
+import { DerivedSessionPasswords, SessionIdFile } from '../sessions/session-passwords.js';
+import type { SharedPorts } from './lone-member.js';
 
 interface ServerParts {
   readonly care: TreeCare;
@@ -82,4 +90,35 @@ function portsOf(
       connect: (leader, handler, done) => quorum.connect(leader, guard.peer(handler), done),
     },
   };
+}
+
+const FILE = 'session-key';
+const KEY_BYTES = 32;
+
+/** Keeps the key of an ensemble's session passwords in the data directory, readable for its owner only. */
+class SessionKeyFile implements SessionKeyStore {
+  readonly #path: string;
+
+  constructor(directory: string) {
+    this.#path = join(directory, FILE);
+  }
+
+  /** A damaged file counts as missing: the leader tells the key again. */
+  read(): SessionKey | undefined {
+    try {
+      const bytes = readFileSync(this.#path);
+      return bytes.length === KEY_BYTES + 1 ? { phase: bytes.readUInt8(), key: bytes.subarray(1) } : undefined;
+    } catch (error) {
+      if (errorCodeOf(error) === 'ENOENT') return undefined;
+      throw error;
+    }
+  }
+
+  write({ key, phase }: SessionKey): void {
+    replaceFile(this.#path, Buffer.concat([Buffer.of(phase), key]), 0o600);
+  }
+
+  generate(): Uint8Array {
+    return randomBytes(KEY_BYTES);
+  }
 }

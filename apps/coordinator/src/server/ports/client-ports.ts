@@ -2,8 +2,8 @@ import { ClientListener, type ClientPort, DEFAULT_CLIENT_LIMITS, type TlsIdentit
 import type { Audit, Logger } from '@corral/primitives';
 import { auditRejected } from '../../audit/audit-rejected.js';
 import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
-import { listenHostOf } from './listen-address.js';
 import { acceptorOf, openIdentity } from '../security/port-tls.js';
+import { listenHostOf } from './listen-with-retry.js';
 
 /** The ports that are open, with -1 for one that is not, as ZooKeeper shows it. */
 export interface ClientPortNumbers {

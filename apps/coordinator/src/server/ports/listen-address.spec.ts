@@ -1,6 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
 import { isLoopback } from '@corral/primitives';
-import { listenHostOf, localHostOf, memberListenHostOf, placeOf } from './listen-address.js';
+import { describe, expect, it } from '@jest/globals';
+import { listenHostOf, localHostOf, memberListenHostOf, placeOf } from './listen-with-retry.js';
 
 describe('addresses to listen on', () => {
   it.each([

@@ -3,7 +3,7 @@ import type { ConnectionOptions } from 'node:tls';
 import type { CoordinatorConfig } from '../../configuration/coordinator-config.js';
 import { adminTlsOf } from '../../configuration/tls-problems.js';
 import type { TlsSettings } from '../../configuration/tls-settings.js';
-import { localHostOf } from './listen-address.js';
+import { localHostOf } from './listen-with-retry.js';
 
 /** Where a program on this machine reaches a port of the server that a configuration is for. */
 export interface LocalPort {

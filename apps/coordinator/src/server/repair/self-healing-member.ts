@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import type {
   ClientChannel,
   ClientHandler,
@@ -9,11 +8,11 @@ import type {
 } from '@corral/member';
 import { Backoff, type Logger, type ServerId } from '@corral/primitives';
 import { type Quarantine, TreeFileDamagedError } from '@corral/storage';
-import { DamageGuard } from './damage-guard.js';
+import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import type { FileReplicaStorage } from '../files/file-replica-storage.js';
 import type { ServedMember } from '../member/served-member.js';
-import { refuseToServe, scrubberOf, type TreeCare } from './tree-care.js';
-import type { TreeScrubber } from './tree-scrubber.js';
+import { DamageGuard } from './damage-guard.js';
+import { refuseToServe, scrubberOf, type TreeCare, type TreeScrubber } from './tree-care.js';
 
 /** The replica counts in these. */
 export const REPLICA_TICK_MS = 10;

@@ -1,9 +1,9 @@
+import { sessionIdOf } from '@corral/primitives';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { sessionIdOf } from '@corral/primitives';
-import { SessionIdFile } from './session-id-file.js';
+import { SessionIdFile } from './session-passwords.js';
 
 let directory: string;
 

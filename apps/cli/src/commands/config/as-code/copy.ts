@@ -8,8 +8,8 @@ import {
   matchesKey,
   type StoredDocument,
 } from '@corral/live-config/internal';
+import { notes } from '../../../command-line/command-table.js';
 import { CommandFailedError } from '../../../command.js';
-import { notes } from '../../../command-line/help-text.js';
 import { ask } from '../../../output/ask.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { waitingOf } from '../await-release.js';

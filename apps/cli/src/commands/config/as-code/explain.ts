@@ -14,9 +14,9 @@ import {
   valueAt,
 } from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
-import { CommandFailedError } from '../../../command.js';
-import { notes } from '../../../command-line/help-text.js';
+import { notes } from '../../../command-line/command-table.js';
 import { listed } from '../../../command-line/parsers.js';
+import { CommandFailedError } from '../../../command.js';
 import { outputOption, show } from '../../../output/output-option.js';
 import { ofScope } from '../document-options.js';
 import { withStore } from '../with-store.js';

@@ -2,9 +2,10 @@ import type { Command } from '@commander-js/extra-typings';
 import type { ConfigApi } from '@corral/api';
 import type { PlanRequest } from '@corral/live-config';
 import { describeScope, hasChanges } from '@corral/live-config/internal';
+import { execFileSync } from 'node:child_process';
+import { notes } from '../../../command-line/command-table.js';
 import { CommandFailedError, Exit, ExitCode } from '../../../command.js';
-import { notes } from '../../../command-line/help-text.js';
-import { type OutputOptions, outputOption, show } from '../../../output/output-option.js';
+import { outputOption, type OutputOptions, show } from '../../../output/output-option.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
 import { waitingOf } from '../await-release.js';
 import {
@@ -21,7 +22,6 @@ import {
 import { type StoreOptions, targetFlagOf, withStore, withWritableStore } from '../with-store.js';
 import { type Applied, applyPlan } from './apply-plan.js';
 import { checkedPlan } from './checked-plan.js';
-import { commitOf } from './commit-of.js';
 import { type CheckedPlan, planLines } from './plan-lines.js';
 import { readFolder } from './read-folder.js';
 
@@ -156,4 +156,15 @@ export async function showResults(
   if (having('held').length > 0)
     throw new CommandFailedError(`held back ${having('held').join(', ')}; the plan says why`);
   if (having('awaiting-approval').length > 0) throw new Exit(ExitCode.awaitsApproval);
+}
+
+/** The git commit that a folder is at, with `-dirty` if it has other contents; `undefined` outside a repository. */
+function commitOf(folder: string): string | undefined {
+  const git = (...commandLine: string[]): string =>
+    execFileSync('git', commandLine, { cwd: folder, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();
+  try {
+    return `${git('rev-parse', 'HEAD')}${git('status', '--porcelain', '--ignored', '--', '.') === '' ? '' : '-dirty'}`;
+  } catch {
+    return undefined;
+  }
 }

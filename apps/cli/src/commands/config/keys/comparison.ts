@@ -1,10 +1,10 @@
 /** Compares two scopes, each of which may lie in a context of its own. The target decides what differs and what is held back. */
-import { type ConfigApi } from '@corral/api';
+import type { ConfigApi } from '@corral/api';
 import type { KeyComparison, KeyDifference, KeyTable } from '@corral/live-config';
 import { checkScope, portableKeyOf } from '@corral/live-config/internal';
 import { UsageError } from '../../../command.js';
 import { chooseContext } from '../../../contexts/choose-context.js';
-import { tableOf } from '../../../table.js';
+import { tableOf } from '../../../print-lines.js';
 import { printWarnings } from '../document-options.js';
 import { requireReleases, type StoreOptions, withStore } from '../with-store.js';
 

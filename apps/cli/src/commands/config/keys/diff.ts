@@ -1,8 +1,8 @@
 import type { Command } from '@commander-js/extra-typings';
 import { checkScope, documentId } from '@corral/live-config/internal';
-import { UsageError } from '../../../command.js';
-import { notes } from '../../../command-line/help-text.js';
+import { notes } from '../../../command-line/command-table.js';
 import { listed, wholeNumber } from '../../../command-line/parsers.js';
+import { UsageError } from '../../../command.js';
 import { colouredDiff } from '../../../output/coloured-diff.js';
 import { outputOption, show } from '../../../output/output-option.js';
 import { keyFileOption, ofScope } from '../document-options.js';

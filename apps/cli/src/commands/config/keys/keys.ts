@@ -1,11 +1,11 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { EffectiveKey, ListedDeclaredKey } from '@corral/live-config';
 import { describeScope, documentId } from '@corral/live-config/internal';
-import { notes } from '../../../command-line/help-text.js';
+import { notes } from '../../../command-line/command-table.js';
 import { listed } from '../../../command-line/parsers.js';
 import { outputOption, show } from '../../../output/output-option.js';
 import { viaPlatform } from '../../../platform/platform-options.js';
-import { tableOf } from '../../../table.js';
+import { tableOf } from '../../../print-lines.js';
 import { emergencyOption, keyFileOption, ofScope, printWarnings, releasing } from '../document-options.js';
 import { dryRunOption, releaseChange } from '../release-change.js';
 import { withStore } from '../with-store.js';
