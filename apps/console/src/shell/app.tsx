@@ -1,4 +1,4 @@
-import { MantineProvider } from '@mantine/core';
+import { createTheme, type CSSVariablesResolver, MantineProvider, Tabs } from '@mantine/core';
 import { ModalsProvider } from '@mantine/modals';
 import { Notifications } from '@mantine/notifications';
 import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
@@ -6,7 +6,7 @@ import { Router } from 'wouter';
 import { asProblem } from '../common/api/problem.js';
 import { Frame } from './frame.js';
 import { SignedIn } from './signed-in.js';
-import { readableColors, theme } from './theme.js';
+import tabs from './tabs.module.css';
 
 const RETRIES_MAX = 2;
 
@@ -39,3 +39,35 @@ export function App({ root }: { readonly root: string }): React.JSX.Element {
     </MantineProvider>
   );
 }
+
+/** Colours, sizes and defaults of all components. */
+const theme = createTheme({
+  primaryColor: 'cyan',
+  primaryShade: 9,
+  autoContrast: true,
+  defaultRadius: 'sm',
+  cursorType: 'pointer',
+  fontFamily: 'system-ui, -apple-system, "Segoe UI", Roboto, "Noto Sans", "Liberation Sans", sans-serif',
+  fontFamilyMonospace: 'ui-monospace, "SF Mono", Menlo, Consolas, "Liberation Mono", monospace',
+  headings: { fontWeight: '600' },
+  components: { Tabs: Tabs.extend({ classNames: { tab: tabs['tab'] ?? '' } }) },
+});
+
+/** Mantine's own texts of these kinds have too little contrast (WCAG 2, level AA). */
+const readableColors: CSSVariablesResolver = () => ({
+  variables: {},
+  light: {
+    '--mantine-color-dimmed': '#5c636a',
+    '--mantine-color-placeholder': '#6c737a',
+    '--mantine-color-teal-light-color': '#066649',
+    '--mantine-color-yellow-light-color': '#7c4a03',
+  },
+  dark: {
+    '--mantine-color-dimmed': '#a6a7ab',
+    // The notices of a page stand back behind its content.
+    '--mantine-color-yellow-light': '#3a2e10',
+    '--mantine-color-yellow-light-color': '#ffe066',
+    '--mantine-color-red-light': '#401d1d',
+    '--mantine-color-red-light-color': '#ffa8a8',
+  },
+});

@@ -1,18 +1,34 @@
-import { AppShell, Burger, Center, Group, Loader } from '@mantine/core';
+import {
+  ActionIcon,
+  Alert,
+  AppShell,
+  Badge,
+  Burger,
+  Button,
+  Center,
+  Group,
+  Loader,
+  Menu,
+  NavLink,
+  Text,
+  useMantineColorScheme,
+} from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
-import { type ReactNode, Suspense, useEffect } from 'react';
-import { Route, Switch, useLocation } from 'wouter';
-import { useDoubt } from '../common/api/freshness.js';
+import { mdiAccountCircle, mdiBookOpenVariant, mdiLogout, mdiThemeLightDark } from '@mdi/js';
+import { useQueryClient } from '@tanstack/react-query';
+import { Component, type ReactNode, Suspense, useEffect, useRef } from 'react';
+import { Link, Route, Switch, useLocation, useRoute } from 'wouter';
+import { useIdentity } from '../common/access/identity.js';
+import { type Doubt, useDoubt } from '../common/api/freshness.js';
+import { setToken } from '../common/api/token.js';
 import { environment } from '../common/environment.js';
 import { Empty } from '../common/ui/empty.js';
-import { VIEWS } from '../views/views.js';
-import { ConnectionState, DoubtNotice } from './connection-state.js';
+import { Icon } from '../common/ui/icon.js';
+import { describeDuration } from '../common/ui/time.js';
+import { useViews, type View, VIEWS } from '../views/views.js';
 import { EnvironmentMenu } from './environment-menu.js';
 import { Logo } from './logo.js';
-import { Navigation } from './navigation.js';
-import { PageBoundary } from './page-boundary.js';
 import { Palette, PaletteButton } from './palette.js';
-import { UserMenu } from './user-menu.js';
 
 const NOWHERE = <Empty title="Page not found">Choose a page from the navigation.</Empty>;
 
@@ -84,5 +100,128 @@ function UnlessInDoubt({ children }: { readonly children: ReactNode }): React.JS
       {doubt && <DoubtNotice doubt={doubt} />}
       <div style={doubt && { filter: 'grayscale(1)' }}>{children}</div>
     </>
+  );
+}
+
+const causeOf = ({ problem }: Doubt): string =>
+  problem === undefined
+    ? 'reconnecting'
+    : problem.kind === 'ensemble-away'
+      ? 'ensemble unreachable'
+      : 'platform unreachable';
+
+/** Says whether what the page shows is the present state. */
+function ConnectionState(): React.JSX.Element {
+  const doubt = useDoubt();
+  const queries = useQueryClient();
+  const hasOutage = doubt?.problem !== undefined;
+  // What was read before an outage is read again after it.
+  useEffect(
+    () =>
+      hasOutage ? () => void queries.invalidateQueries({ predicate: ({ meta }) => !meta?.['isPosted'] }) : undefined,
+    [hasOutage, queries],
+  );
+  return (
+    <Badge variant={doubt ? 'filled' : 'dot'} color={doubt ? 'red' : 'teal'}>
+      {doubt ? 'not live' : 'live'}
+    </Badge>
+  );
+}
+
+function DoubtNotice({ doubt }: { readonly doubt: Doubt }): React.JSX.Element {
+  const age = describeDuration(Math.max(1000, Date.now() - doubt.sinceMs));
+  return (
+    <Alert color="red" mb="md" role="alert" title={`Not confirmed for ${age}: ${causeOf(doubt)}`}>
+      This is the last known state. Do not act on it
+      {doubt.problem && '; changes are refused until the connection returns'}.
+    </Alert>
+  );
+}
+
+/** The views. */
+function Navigation(): React.JSX.Element {
+  return (
+    <nav aria-label="Views">
+      {useViews().map(([name, view]) => (
+        <Entry key={name} name={name} view={view} />
+      ))}
+    </nav>
+  );
+}
+
+function Entry({ name, view: { icon, title } }: { readonly name: string; readonly view: View }): React.JSX.Element {
+  const [isActive] = useRoute(name === '' ? '/' : `/${name}/*?`);
+  return (
+    <NavLink
+      component={Link}
+      href={`/${name}`}
+      label={title}
+      leftSection={<Icon path={icon} />}
+      active={isActive}
+      aria-current={isActive ? 'page' : undefined}
+      style={{ borderRadius: 'var(--mantine-radius-sm)' }}
+    />
+  );
+}
+
+/** Keeps the shell when a page cannot be loaded or shown. React offers this only to a class. */
+class PageBoundary extends Component<{ readonly children: ReactNode }, { readonly error?: Error }> {
+  override state: { readonly error?: Error } = {};
+
+  static getDerivedStateFromError(error: Error): { error: Error } {
+    return { error };
+  }
+
+  override render(): ReactNode {
+    return this.state.error === undefined ? this.props.children : <Failure error={this.state.error} />;
+  }
+}
+
+/** A browser remembers that a script has failed to load, so only a reload brings the page back after an outage. */
+function Failure({ error }: { readonly error: Error }): React.JSX.Element {
+  const hasOutage = useDoubt()?.problem?.status === 0;
+  const hadOutage = useRef(false);
+  useEffect(() => {
+    if (hadOutage.current && !hasOutage) location.reload();
+    hadOutage.current = hasOutage;
+  }, [hasOutage]);
+  return (
+    <Alert color="red" title="This page could not be shown" role="alert">
+      <Text size="sm" mb="xs" style={{ overflowWrap: 'anywhere' }}>
+        {hasOutage ? 'It appears when the platform answers again.' : error.message}
+      </Text>
+      <Button size="xs" variant="default" disabled={hasOutage} onClick={() => location.reload()}>
+        Reload
+      </Button>
+    </Alert>
+  );
+}
+
+/** Who is signed in, the theme, and the way out. */
+function UserMenu(): React.JSX.Element {
+  const { isAuthenticated, name } = useIdentity();
+  const { toggleColorScheme } = useMantineColorScheme();
+  return (
+    <Menu position="bottom-end" width={230}>
+      <Menu.Target>
+        <ActionIcon variant="default" size="lg" aria-label="Account and settings">
+          <Icon path={mdiAccountCircle} />
+        </ActionIcon>
+      </Menu.Target>
+      <Menu.Dropdown>
+        <Menu.Label>{isAuthenticated ? `Signed in as ${name}` : 'Authentication is off'}</Menu.Label>
+        <Menu.Item leftSection={<Icon path={mdiThemeLightDark} />} onClick={toggleColorScheme}>
+          Toggle theme
+        </Menu.Item>
+        <Menu.Item component="a" href="docs" leftSection={<Icon path={mdiBookOpenVariant} />}>
+          API
+        </Menu.Item>
+        {isAuthenticated && (
+          <Menu.Item leftSection={<Icon path={mdiLogout} />} onClick={() => setToken(undefined)}>
+            Sign out
+          </Menu.Item>
+        )}
+      </Menu.Dropdown>
+    </Menu>
   );
 }

@@ -13,10 +13,20 @@ import {
   mdiViewColumnOutline,
   mdiViewDashboard,
 } from '@mdi/js';
-import { lazy } from 'react';
-import { useSees } from '../common/access/identity.js';
+import { type ComponentType, lazy, type LazyExoticComponent } from 'react';
+import { type Topic, useSees } from '../common/access/identity.js';
 import type { ViewName } from '../view-names.js';
-import type { View } from './view.js';
+
+/** A view: one entry of the navigation, one folder, one chunk that is loaded when the view is opened. */
+export interface View {
+  readonly title: string;
+  /** A path of @mdi/js. */
+  readonly icon: string;
+  /** The pages of the view: a component with `Route`s of wouter, whose paths begin behind the name of the view. */
+  readonly pages: LazyExoticComponent<ComponentType>;
+  /** Who sees it: users with a role on any of these; `everything`: admins of everything. Without it, all users. */
+  readonly isAbout?: Topic;
+}
 
 /** The views in the order of the navigation, by the first part of their paths. */
 export const VIEWS: { readonly [Name in ViewName | '']?: View } = {

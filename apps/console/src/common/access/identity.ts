@@ -1,6 +1,5 @@
-import type { Me, Role } from '@corral/platform/internal';
+import type { Grant, Me, Role } from '@corral/platform/internal';
 import { createContext, useContext } from 'react';
-import { mayDo, type Subject, type SubjectKind } from './may-do.js';
 
 /** Set by the shell, once the platform has said who is there. */
 export const IdentityContext = createContext<Me>({
@@ -34,4 +33,30 @@ export function useSees(): (topic: Topic) => boolean {
     if (topic === 'whole-namespace') return wholeNamespacesOf(me).length > 0;
     return me.grants.some((grant) => topic.some((kind) => grant[kind] !== undefined));
   };
+}
+
+/** Whether a token may do something, by the same rules as the platform, so that the console offers nothing that would be refused. */
+
+const ROLES: readonly Role[] = ['viewer', 'reader', 'writer', 'admin'];
+
+/** What it would be done to: `{ services: 'pricing' }`. A namespace may be followed by one of its applications. */
+type Subject = { readonly [Kind in SubjectKind]?: string };
+
+/** What roles are granted on. */
+type SubjectKind = Exclude<keyof Grant, 'role'>;
+
+/** Whether the grants include the role on the subject. Without a subject: on anything. */
+function mayDo(grants: readonly Grant[], role: Role, subject: Subject = {}): boolean {
+  const [[kind, name] = []] = Object.entries(subject) as [keyof Subject, string][];
+  return grants.some((grant) => {
+    if (ROLES.indexOf(grant.role) < ROLES.indexOf(role)) return false;
+    if (kind === undefined || name === undefined) return true;
+    const granted = grant[kind];
+    return (
+      granted === '*' ||
+      (kind === 'namespace'
+        ? granted === name || granted === name.split('/')[0]
+        : granted !== undefined && name.startsWith(granted))
+    );
+  });
 }

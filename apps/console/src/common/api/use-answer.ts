@@ -13,7 +13,7 @@ export interface Answer<T> {
 }
 
 /** When an answer is asked for again. */
-export interface AnswerOptions {
+interface AnswerOptions {
   /** For what has no watch. */
   readonly refreshMs?: number;
   /** Whenever this changes: something live that the answer depends on. */
@@ -41,4 +41,18 @@ export function useAnswer<T>(path: string | undefined, { refreshMs, after }: Ans
     isLoading,
     reload: () => void refetch(),
   };
+}
+
+/** Reads an answer whose question is too long for a query, such as a plan. Without a body, nothing is asked. */
+export function usePosted<T>(path: string, body: object | undefined, after?: unknown): Answer<T> {
+  const { data, error, isLoading, refetch } = useQuery({
+    queryKey: [path, body, after],
+    queryFn: ({ signal }) => request<T>(path, { method: 'POST', body, signal }),
+    enabled: body !== undefined,
+    retry: false,
+    // A body may contain a secret, so it is forgotten with its form.
+    gcTime: 0,
+    meta: { isPosted: true },
+  });
+  return { data, problem: error === null ? undefined : asProblem(error), isLoading, reload: () => void refetch() };
 }

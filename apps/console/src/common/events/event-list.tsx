@@ -1,13 +1,15 @@
 import type { EventPage, TimelineEvent } from '@corral/platform/internal';
-import { Alert, Skeleton, Text } from '@mantine/core';
+import { Alert, Anchor, Skeleton, Text } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
 import { Link } from 'wouter';
-import { path } from '../api/request.js';
+import { asProblem } from '../api/problem.js';
+import { path, request } from '../api/request.js';
 import type { Answer } from '../api/use-answer.js';
-import { placeOf } from '../ui/place-of.js';
+import { Card } from '../ui/card.js';
 import { ProblemNotice } from '../ui/problem-notice.js';
-import { shortenIds } from '../ui/short-ids.js';
 import { describeClock, describeTime } from '../ui/time.js';
 import { toView } from '../ui/to-view.js';
+import { placeOf, shortenIds } from '../ui/words.js';
 import classes from './event-list.module.css';
 
 const COLORS = [
@@ -69,5 +71,55 @@ function Line({ event }: { readonly event: TimelineEvent }): React.JSX.Element {
         </span>
       </span>
     </li>
+  );
+}
+
+/** Polled, because a page has only two streams. */
+const REFRESH_MS = 3_000;
+
+/** Empty texts select all. */
+interface EventSelection {
+  readonly service?: string;
+  readonly host?: string;
+  /** With commas between them. */
+  readonly kinds?: string;
+  /** Only events before this one. */
+  readonly cursor?: string;
+  readonly expand?: boolean;
+  readonly periodMs?: number | undefined;
+  readonly limit: number;
+}
+
+/** The newest events first. */
+export function useEvents(selection: EventSelection): Pick<Answer<EventPage>, 'data' | 'problem'> {
+  const { data, error } = useQuery({
+    queryKey: ['events', selection],
+    queryFn: ({ signal }) => request<EventPage>(`v1/events?${queryOf(selection)}`, { signal }),
+    refetchInterval: REFRESH_MS,
+    retry: false,
+  });
+  return { data, problem: error === null ? undefined : asProblem(error) };
+}
+
+function queryOf({ periodMs, ...fields }: EventSelection): string {
+  const query = new URLSearchParams({ order: 'newest' });
+  for (const [name, value] of Object.entries(fields)) if (value) query.set(name, String(value));
+  if (periodMs !== undefined) query.set('sinceMs', String(Date.now() - periodMs));
+  return query.toString();
+}
+
+const SHOWN_MAX = 10;
+
+/** The last events of a service, of a host, or of everything. */
+export function EventsCard(filter: { readonly service?: string; readonly host?: string }): React.JSX.Element {
+  const all = (
+    <Anchor component={Link} href={toView(`/timeline?${new URLSearchParams(filter).toString()}`)} size="sm">
+      Full timeline
+    </Anchor>
+  );
+  return (
+    <Card title="Recent changes" aside={all}>
+      <EventList {...useEvents({ ...filter, limit: SHOWN_MAX })} />
+    </Card>
   );
 }

@@ -1,7 +1,6 @@
 import { setStreamBroken } from '../api/freshness.js';
 import { asProblem, type Problem } from '../api/problem.js';
 import { type LiveEvent, readEvents } from './read-events.js';
-import { isStreamingWindow, onStreamingChange } from './streaming-window.js';
 
 /** Makes the next state of the last one and an event. */
 export type Fold<T> = (state: T | undefined, event: LiveEvent) => T;
@@ -144,4 +143,31 @@ export class LiveSource<T> {
       for (const listener of this.#listeners) listener();
     }, TOGETHER_MS);
   }
+}
+
+/**
+ * A browser opens six HTTP/1.1 connections to one server for all its windows, and a stream occupies one. So only the window that was
+ * opened or used last keeps streams open; the others poll.
+ */
+const channel = new BroadcastChannel('corral.streams');
+const listeners = new Set<() => void>();
+let isStreaming = false;
+
+function change(next: boolean): void {
+  if (next === isStreaming) return;
+  isStreaming = next;
+  if (next) channel.postMessage('taken');
+  for (const listener of listeners) listener();
+}
+
+channel.onmessage = () => change(false);
+for (const event of ['focus', 'pointerdown', 'keydown']) window.addEventListener(event, () => change(true));
+change(true);
+
+const isStreamingWindow = (): boolean => isStreaming;
+
+/** Returns a function that removes the listener. */
+function onStreamingChange(listener: () => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
 }

@@ -3,7 +3,7 @@ import { Select, Skeleton, Text } from '@mantine/core';
 import { path } from '../../common/api/request.js';
 import { CallerGaps } from '../../common/registry/caller-gaps.js';
 import { needsAttention, useSummary } from '../../common/registry/summary.js';
-import { useCalls } from '../../common/registry/use-calls.js';
+import { useCalls } from '../../common/registry/use-registry.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Card } from '../../common/ui/card.js';
 import { Empty } from '../../common/ui/empty.js';
@@ -11,8 +11,7 @@ import { RowLink } from '../../common/ui/link.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
-import { around } from './call-layers.js';
-import { CallMap } from './call-map.js';
+import { around, CallMap } from './call-map.js';
 
 /** More boxes are illegible, so a larger map shows the surroundings of one service. */
 const BOXES_MAX = 30;

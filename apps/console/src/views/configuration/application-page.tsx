@@ -1,16 +1,21 @@
 import type { ScopeStatus } from '@corral/live-config';
-import { Badge, Button, Loader, Tabs } from '@mantine/core';
+import type { SubscriberList } from '@corral/platform/internal';
+import { Badge, Button, Checkbox, Loader, Tabs, Text, TextInput } from '@mantine/core';
+import { useState } from 'react';
 import { useMay } from '../../common/access/identity.js';
+import { useAction } from '../../common/api/use-action.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { useLive } from '../../common/live/use-live.js';
+import { Form, openForm } from '../../common/ui/form.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
+import { countOf } from '../../common/ui/words.js';
 import { Acknowledgement } from './acknowledgement.js';
 import { PendingApprovals } from './approvals/pending-approvals.js';
+import { describeOutcome, releaseOrPropose } from './approvals/release-or-propose.js';
 import { CompareTab } from './compare/compare-tab.js';
 import { IncomingPromotion } from './compare/incoming-promotion.js';
-import { askToDelete } from './delete-application.js';
 import { DocumentsTab } from './documents/documents-tab.js';
 import { type Effective, EffectiveDefaults, EffectiveTab } from './effective-tab.js';
 import { HistoryTab } from './history/history-tab.js';
@@ -18,9 +23,7 @@ import { askToGoBack } from './history/roll-back.js';
 import { KeysTab } from './keys/keys-tab.js';
 import { openPolicy } from './policy-form.js';
 import { DraftBar } from './publish/draft-bar.js';
-import { Rollout } from './rollout/rollout.js';
-import { WatchNotice } from './rollout/watch-notice.js';
-import { LastRollout } from './rollout/last-rollout.js';
+import { LastRollout, Rollout, WatchNotice } from './rollout/rollout.js';
 import { SchemasTab } from './schemas-tab.js';
 import { apiOf, DEFAULTS, nameOf, type Scope, subjectOf } from './scope.js';
 import { SubscribersTab } from './subscribers-tab.js';
@@ -151,5 +154,52 @@ function ScopeTabs({
       </Tabs>
       {(tab === 'keys' || tab === 'documents') && <DraftBar scope={scope} release={status.release} />}
     </>
+  );
+}
+
+interface DeleteFormProps {
+  readonly scope: Scope;
+  readonly release: number;
+  readonly onDone: () => void;
+}
+
+/** Asks for the name of the application, then removes its configuration. */
+function askToDelete(scope: Scope, release: number): void {
+  openForm(`Delete ${nameOf(scope)}`, (close) => <DeleteForm scope={scope} release={release} onDone={close} />);
+}
+
+function DeleteForm({ scope, release, onDone }: DeleteFormProps): React.JSX.Element {
+  const [typed, setTyped] = useState('');
+  const [force, setForce] = useState(false);
+  const { data } = useAnswer<SubscriberList>(`${apiOf(scope)}/subscribers`);
+  const count = data?.subscribers.length ?? 0;
+  const { isRunning, problem, run } = useAction(
+    () => releaseOrPropose(`${apiOf(scope)}?expectedRelease=${release}&force=${force}`, { method: 'DELETE' }),
+    {
+      done: (outcome) => (outcome === 'proposed' ? describeOutcome(outcome) : `Deleted ${nameOf(scope)}`),
+      onDone,
+      showsProblem: true,
+    },
+  );
+  const isValid = typed === scope.application && (count === 0 || force);
+  return (
+    <Form submit="Delete" color="red" onSubmit={() => run(undefined)} {...{ isRunning, isValid, problem }}>
+      <Text size="sm">
+        This removes all documents of the application. Its history is kept, and a rollback restores it.
+      </Text>
+      {count > 0 && (
+        <Checkbox
+          label={`Delete it although it has ${countOf(count, 'subscriber')}`}
+          checked={force}
+          onChange={(event) => setForce(event.currentTarget.checked)}
+        />
+      )}
+      <TextInput
+        label={`Type ${scope.application} to confirm`}
+        value={typed}
+        onChange={(event) => setTyped(event.currentTarget.value)}
+        data-autofocus
+      />
+    </Form>
   );
 }

@@ -1,19 +1,27 @@
-import { Button, SimpleGrid, TextInput } from '@mantine/core';
+import type { AcknowledgementReport } from '@corral/live-config';
+import type { ApplicationSummary } from '@corral/platform/internal';
+import { Anchor, Badge, Button, Group, SimpleGrid, Text, TextInput } from '@mantine/core';
 import { mdiMagnify, mdiPlus } from '@mdi/js';
-import { useLocation } from 'wouter';
+import { useState } from 'react';
+import { Link, useLocation } from 'wouter';
 import { useMay } from '../../common/access/identity.js';
 import { path } from '../../common/api/request.js';
 import { useAnswer } from '../../common/api/use-answer.js';
+import { Ago } from '../../common/ui/ago.js';
+import { Card } from '../../common/ui/card.js';
 import { Empty } from '../../common/ui/empty.js';
-import { openForm } from '../../common/ui/form.js';
+import { Form, openForm } from '../../common/ui/form.js';
 import { Icon } from '../../common/ui/icon.js';
+import { Lines } from '../../common/ui/lines.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
+import { PendingApprovals } from './approvals/pending-approvals.js';
 import { KeySearch } from './keys/key-search.js';
-import { Namespace } from './namespace.js';
-import { NewScopeForm } from './new-scope-form.js';
-import { useApplications } from './use-applications.js';
+import { openPolicy } from './policy-form.js';
+import { describeRejections } from './running.js';
+import { apiOf, DEFAULTS, type Scope } from './scope.js';
+import { useApplications } from './use-scopes.js';
 
 const REFRESH_MS = 10_000;
 
@@ -76,5 +84,119 @@ export function ConfigurationPage(): React.JSX.Element {
         </>
       )}
     </Page>
+  );
+}
+
+const SHOWN_MAX = 25;
+
+interface NamespaceProps {
+  readonly namespace: string;
+  /** Its own, with its defaults if they have a release. */
+  readonly applications: readonly ApplicationSummary[];
+  readonly search: string;
+}
+
+/** The applications of a namespace whose names have the search in them; nothing when there are none. */
+function Namespace({ namespace, applications: all, search }: NamespaceProps): React.JSX.Element | null {
+  const [isComplete, showAll] = useState(false);
+  const applications = all.filter(({ application }) => application !== DEFAULTS);
+  const defaults = all.find(({ application }) => application === DEFAULTS) ?? { namespace, application: DEFAULTS };
+  const found = applications.filter(({ application }) => `${namespace}/${application}`.toLowerCase().includes(search));
+  if (found.length === 0 && search !== '') return null;
+  const shown = isComplete ? found : found.slice(0, SHOWN_MAX);
+  return (
+    <Card
+      title={namespace}
+      aside={
+        <Group gap="xs" wrap="nowrap">
+          <Button size="compact-xs" variant="default" onClick={() => openPolicy(namespace)}>
+            Policy
+          </Button>
+          <Badge variant="default">{applications.length}</Badge>
+        </Group>
+      }
+    >
+      <PendingApprovals namespace={namespace} />
+      <Lines columns="minmax(0, 2fr) minmax(0, 3fr)">
+        {[...shown, ...(search === '' ? [defaults] : [])].map(({ application, last }) => (
+          <li key={application}>
+            <Anchor component={Link} href={path`/${namespace}/${application}`} size="sm" fw={600} truncate>
+              {application === DEFAULTS ? 'Defaults for all' : application}
+            </Anchor>
+            <Text size="sm" c="dimmed" truncate>
+              {last === undefined ? (
+                'no release yet'
+              ) : (
+                <>
+                  <RejectedBadge scope={{ namespace, application }} release={last.release} />
+                  release {last.release}, <Ago atMs={last.createdAtMs} /> by {last.author}
+                  {last.comment !== '' && `: ${last.comment}`}
+                </>
+              )}
+            </Text>
+          </li>
+        ))}
+      </Lines>
+      {shown.length < found.length && (
+        <Button variant="default" size="xs" mt="sm" onClick={() => showAll(true)}>
+          Show all {found.length}
+        </Button>
+      )}
+    </Card>
+  );
+}
+
+/** A list asks once for each row, so it asks rarely. */
+const NAMESPACE_REFRESH_MS = 60_000;
+
+/** Nothing unless subscribers reject the release. */
+function RejectedBadge({
+  scope,
+  release,
+}: {
+  readonly scope: Scope;
+  readonly release: number;
+}): React.JSX.Element | null {
+  const { data } = useAnswer<AcknowledgementReport>(`${apiOf(scope)}/releases/${release}/acknowledgement`, {
+    refreshMs: NAMESPACE_REFRESH_MS,
+  });
+  if (data === undefined || data.failedCount === 0) return null;
+  return (
+    <Badge component="span" size="sm" color="red" variant="light" tt="none" mr={6} title={data.failed[0]?.error}>
+      {describeRejections(data.failedCount)}
+    </Badge>
+  );
+}
+
+const faultOf = (name: string): string | false =>
+  /[^\w.-]/.test(name.trim()) && 'Use only letters, digits, dots, hyphens and underscores';
+
+/** Asks whose configuration it will be. It exists from its first release on. */
+function NewScopeForm({ onDone }: { readonly onDone: (scope: Scope) => void }): React.JSX.Element {
+  const [namespace, setNamespace] = useState('');
+  const [application, setApplication] = useState('');
+  return (
+    <Form
+      submit="Continue"
+      isValid={namespace.trim() !== '' && !faultOf(namespace) && !faultOf(application)}
+      onSubmit={() => onDone({ namespace: namespace.trim(), application: application.trim() || DEFAULTS })}
+    >
+      <TextInput
+        label="Namespace"
+        error={faultOf(namespace)}
+        description="A team or a product, such as shop"
+        value={namespace}
+        onChange={(event) => setNamespace(event.currentTarget.value)}
+        required
+        data-autofocus
+      />
+      <TextInput
+        label="Application"
+        error={faultOf(application)}
+        description="Without one: defaults for all applications of the namespace"
+        value={application}
+        onChange={(event) => setApplication(event.currentTarget.value)}
+      />
+    </Form>
   );
 }

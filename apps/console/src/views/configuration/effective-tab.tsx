@@ -1,4 +1,4 @@
-import { Button, Code, Skeleton, Stack, Text } from '@mantine/core';
+import { Alert, Button, Code, Skeleton, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../common/access/identity.js';
 import { request } from '../../common/api/request.js';
@@ -7,10 +7,13 @@ import { CodeEditor } from '../../common/editor/lazy.js';
 import { Card } from '../../common/ui/card.js';
 import { Lines } from '../../common/ui/lines.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
+import { countOf, shortenIds } from '../../common/ui/words.js';
+import { ReleaseDiff } from './history/release-diff.js';
 import { useKeys } from './keys/use-keys.js';
 import { leavesOf, MASK } from './leaves.js';
-import { RunningReleases } from './running-releases.js';
-import { apiOf, type Scope } from './scope.js';
+import { runningGroups } from './running.js';
+import { apiOf, DEFAULTS, type Scope } from './scope.js';
+import { useSubscribers } from './use-scopes.js';
 
 /** What an instance without profiles sees, with secrets masked. */
 export interface Effective {
@@ -106,3 +109,50 @@ function Secret({ scope, path }: { readonly scope: Scope; readonly path: string 
     </li>
   );
 }
+
+const NAMES_MAX = 5;
+const GROUPS_MAX = 5;
+
+interface RunningReleasesProps {
+  readonly scope: Scope;
+  /** Of the values that are shown: `RELEASE.DEFAULTS`. */
+  readonly revision: string;
+}
+
+/** Who runs the published values, and how the documents of all others differ from them. */
+function RunningReleases({ scope, revision }: RunningReleasesProps): React.JSX.Element | null {
+  const subscribers = useSubscribers(scope)?.subscribers;
+  if (subscribers === undefined) return null;
+  if (subscribers.length === 0) return <Text size="sm">No subscriber is present, so what runs is unknown.</Text>;
+  const [release = 0, defaultsRelease = 0] = revision.split('.').map(Number);
+  const others = runningGroups(subscribers).filter(
+    (group) => group.release !== release || group.defaultsRelease !== defaultsRelease,
+  );
+  const count = subscribers.length - others.reduce((sum, { names }) => sum + names.length, 0);
+  return (
+    <Stack gap="sm">
+      {others.slice(0, GROUPS_MAX).map(({ names, ...runs }) => (
+        <Alert
+          key={`${runs.release}.${runs.defaultsRelease}`}
+          color="yellow"
+          title={`${countOf(names.length, 'instance')} on ${describe(runs.release, runs.defaultsRelease)}`}
+        >
+          <Text size="sm" mb="xs">
+            {names.slice(0, NAMES_MAX).map(shortenIds).join(', ')}
+            {names.length > NAMES_MAX && ` and ${names.length - NAMES_MAX} more`}. Compared with the values below:
+          </Text>
+          {runs.release !== release && <ReleaseDiff scope={scope} from={release} to={runs.release} />}
+          {runs.defaultsRelease !== defaultsRelease && (
+            <ReleaseDiff scope={{ ...scope, application: DEFAULTS }} from={defaultsRelease} to={runs.defaultsRelease} />
+          )}
+        </Alert>
+      ))}
+      <Text size="sm" fw={600}>
+        {count} of {countOf(subscribers.length, 'instance')} on {describe(release, defaultsRelease)}:
+      </Text>
+    </Stack>
+  );
+}
+
+const describe = (release: number, defaultsRelease: number): string =>
+  `${release === 0 ? 'no release' : `release ${release}`}${defaultsRelease === 0 ? '' : ` with defaults ${defaultsRelease}`}`;

@@ -1,5 +1,5 @@
 import type { AcknowledgementReport, SubscriberInfo } from '@corral/live-config';
-import { countOf } from '../../common/ui/count-of.js';
+import { countOf } from '../../common/ui/words.js';
 
 /** The subscribers that run one release over one release of the defaults. */
 export interface RunningGroup {

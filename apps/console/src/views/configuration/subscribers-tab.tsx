@@ -1,12 +1,15 @@
+import type { EndedSubscriber } from '@corral/live-config';
 import type { Subscriber } from '@corral/platform/internal';
 import { Stack, Text } from '@mantine/core';
 import { type Column, Table } from '../../common/table/table.js';
+import { Ago } from '../../common/ui/ago.js';
+import { Card } from '../../common/ui/card.js';
 import { Dot } from '../../common/ui/dot.js';
 import { Empty } from '../../common/ui/empty.js';
-import { shortenIds } from '../../common/ui/short-ids.js';
-import { EndedSubscribers } from './ended-subscribers.js';
+import { Lines } from '../../common/ui/lines.js';
+import { shortenIds } from '../../common/ui/words.js';
 import { nameOf, type Scope } from './scope.js';
-import { useSubscribers } from './use-subscribers.js';
+import { useSubscribers } from './use-scopes.js';
 
 const COLUMNS: readonly Column<Subscriber>[] = [
   {
@@ -89,3 +92,37 @@ const labelsOf = (labels: Subscriber['labels']): string =>
   Object.entries(labels)
     .map(([name, value]) => `${name}:${value}`)
     .join(', ');
+
+const SHOWN_MAX = 20;
+
+const MEANINGS: Record<EndedSubscriber['ending'], string> = {
+  left: 'It shut down gracefully',
+  lost: 'It failed, or its time to live passed',
+  replaced: 'A new process took its name before it had left',
+  revoked: 'An admin removed it',
+};
+
+function EndedSubscribers({ ended }: { readonly ended: readonly EndedSubscriber[] }): React.JSX.Element | null {
+  if (ended.length === 0) return null;
+  return (
+    <Card title="Recently ended">
+      <Lines columns="minmax(0, 2fr) minmax(0, 1fr) minmax(0, 1fr)">
+        {ended.slice(0, SHOWN_MAX).map(({ application, endedAtMs, ending, incarnation, instanceId }) => (
+          <li key={`${application} ${instanceId} ${incarnation}`}>
+            <Text size="sm" truncate title={`Incarnation ${incarnation}`}>
+              {shortenIds(instanceId)}
+            </Text>
+            <Text size="sm">
+              <Dot color={ending === 'left' ? 'gray' : 'red'} title={MEANINGS[ending]}>
+                {ending}
+              </Dot>
+            </Text>
+            <Text size="sm" c="dimmed">
+              {endedAtMs === undefined ? 'time unknown' : <Ago atMs={endedAtMs} />}
+            </Text>
+          </li>
+        ))}
+      </Lines>
+    </Card>
+  );
+}

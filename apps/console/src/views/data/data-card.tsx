@@ -1,11 +1,11 @@
 import type { ZnodeStat, ZnodeState } from '@corral/platform/internal';
-import { Button, Group, SegmentedControl, Stack, Text } from '@mantine/core';
+import { Button, Group, SegmentedControl, Stack, Table, Text } from '@mantine/core';
 import { useState } from 'react';
 import { CodeEditor } from '../../common/editor/lazy.js';
 import { Ago } from '../../common/ui/ago.js';
+import { Facts } from '../../common/ui/facts.js';
 import { bytesOf, describeSize, hexDump, prettyJson, textOf } from './bytes.js';
-import { DecodedView } from './decoded-view.js';
-import { decode } from './decode.js';
+import { decode, type Decoded } from './decode.js';
 import { EditForm } from './edit-form.js';
 
 type Form = 'decoded' | 'hex' | 'json' | 'text';
@@ -58,3 +58,24 @@ export function DataCard({ znode, stat }: { readonly znode: ZnodeState; readonly
 }
 
 const NoData = (): React.JSX.Element => <Text c="dimmed">No data.</Text>;
+
+/** What well-known data means, as a table. */
+function DecodedView({ decoded: { fields, format, table } }: { readonly decoded: Decoded }): React.JSX.Element {
+  return (
+    <Stack gap="sm">
+      <Text size="sm" c="dimmed">
+        {format}
+      </Text>
+      <Facts facts={fields} />
+      {table !== undefined && (
+        <Table.ScrollContainer minWidth={560}>
+          <Table
+            striped
+            verticalSpacing={6}
+            data={{ head: [...table.columns], body: table.rows.map((row) => [...row]) }}
+          />
+        </Table.ScrollContainer>
+      )}
+    </Stack>
+  );
+}

@@ -1,12 +1,19 @@
-import { Group, Paper } from '@mantine/core';
+import type { DescendantCount } from '@corral/platform/internal';
+import { Anchor, Breadcrumbs, Button, Group, Input, Loader, Paper, Switch, Text, TextInput } from '@mantine/core';
+import { mdiPlus } from '@mdi/js';
+import { useState } from 'react';
+import { path as apiPath, request } from '../../common/api/request.js';
+import { useAction } from '../../common/api/use-action.js';
+import { useAnswer } from '../../common/api/use-answer.js';
+import { CodeEditor } from '../../common/editor/lazy.js';
+import { Form, openForm } from '../../common/ui/form.js';
+import { Icon } from '../../common/ui/icon.js';
 import { Page } from '../../common/ui/page.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
-import { CreateButton } from './create-znode.js';
-import { DeleteButton } from './delete-znode.js';
-import { PathBar } from './path-bar.js';
+import classes from './data-page.module.css';
+import { childPath, lineage, nameOf, parentOf } from './paths.js';
 import { Tree } from './tree.js';
 import { ZnodePanel } from './znode-panel.js';
-import classes from './data-page.module.css';
 
 /** The tree beside the znode that is looked at. */
 export function DataPage(): React.JSX.Element {
@@ -33,5 +40,144 @@ export function DataPage(): React.JSX.Element {
         </div>
       </div>
     </Page>
+  );
+}
+
+interface CreateProps {
+  readonly parent: string;
+  readonly onDone: (path: string) => void;
+}
+
+/** Opens the form for a new child. */
+function CreateButton({ parent, onDone }: CreateProps): React.JSX.Element {
+  const open = (): void =>
+    openForm(`New znode below ${parent}`, (close) => (
+      <CreateForm
+        parent={parent}
+        onDone={(path) => {
+          close();
+          onDone(path);
+        }}
+      />
+    ));
+  return (
+    <Button leftSection={<Icon path={mdiPlus} />} onClick={open}>
+      Create
+    </Button>
+  );
+}
+
+function CreateForm({ parent, onDone }: CreateProps): React.JSX.Element {
+  const [name, setName] = useState('');
+  const [data, setData] = useState('');
+  const [sequential, setSequential] = useState(false);
+  const { isRunning, problem, run } = useAction(
+    () =>
+      request<{ path: string }>('v1/znodes', {
+        method: 'POST',
+        body: { path: childPath(parent, name), data, sequential, createParents: true },
+      }),
+    { done: ({ path }) => `Created ${path}`, onDone: ({ path }) => onDone(path), showsProblem: true },
+  );
+  return (
+    <Form submit="Create" onSubmit={() => run(undefined)} isRunning={isRunning} isValid={name !== ''} problem={problem}>
+      <TextInput
+        label="Name"
+        description="With slashes, missing parents are created too"
+        value={name}
+        onChange={(event) => setName(event.currentTarget.value)}
+        required
+        data-autofocus
+      />
+      <Input.Wrapper label="Data">
+        <CodeEditor label="Data" format={/^\s*[[{]/.test(data) ? 'json' : 'text'} value={data} onChange={setData} />
+      </Input.Wrapper>
+      <Switch
+        label="Append a sequence number"
+        checked={sequential}
+        onChange={(event) => setSequential(event.currentTarget.checked)}
+      />
+    </Form>
+  );
+}
+
+interface DeleteProps {
+  readonly path: string;
+  /** Is given the path above. */
+  readonly onDone: (path: string) => void;
+}
+
+/** Asks before it deletes, and says how much goes. */
+function DeleteButton({ path, onDone }: DeleteProps): React.JSX.Element {
+  const open = (): void =>
+    openForm(`Delete ${path}?`, (close) => (
+      <Question
+        path={path}
+        onDone={(parent) => {
+          close();
+          onDone(parent);
+        }}
+      />
+    ));
+  return (
+    <Button variant="default" onClick={open}>
+      Delete
+    </Button>
+  );
+}
+
+function Question({ path, onDone }: DeleteProps): React.JSX.Element {
+  const { data, problem, reload } = useAnswer<DescendantCount>(apiPath`v1/znodes/count?path=${path}`);
+  const below = data?.descendants ?? 0;
+  const deletion = useAction(
+    () => request(apiPath`v1/znodes?path=${path}&descendants=${below}`, { method: 'DELETE' }).catch((error: unknown) => {
+      // A child may have been added since the count.
+      reload();
+      throw error;
+    }),
+    { done: () => `Deleted ${path}`, onDone: () => onDone(parentOf(path)), showsProblem: true },
+  );
+  if (data === undefined && problem === undefined) return <Loader aria-label="Counting" />;
+  return (
+    <Form
+      submit={below === 0 ? 'Delete' : `Delete ${(below + 1).toLocaleString('en')} znodes`}
+      color="red"
+      onSubmit={() => deletion.run(undefined)}
+      isRunning={deletion.isRunning}
+      isValid={data !== undefined}
+      problem={deletion.problem ?? problem}
+    >
+      <Text>
+        {below === 0
+          ? 'It has no children. This cannot be undone.'
+          : `${below.toLocaleString('en')} znodes below it are deleted too. This cannot be undone.`}
+      </Text>
+    </Form>
+  );
+}
+
+/** The path, part by part: each leads to the znode there. */
+function PathBar({
+  path,
+  onSelect,
+}: {
+  readonly path: string;
+  readonly onSelect: (path: string) => void;
+}): React.JSX.Element {
+  const all = lineage(path);
+  return (
+    <Breadcrumbs separator="/" separatorMargin={4} aria-label="Path" style={{ flexWrap: 'wrap' }}>
+      {all.map((each) =>
+        each === path ? (
+          <Text key={each} fw={600} style={{ overflowWrap: 'anywhere' }}>
+            {path === '/' ? 'root' : nameOf(each)}
+          </Text>
+        ) : (
+          <Anchor key={each} component="button" type="button" onClick={() => onSelect(each)}>
+            {each === '/' ? 'root' : nameOf(each)}
+          </Anchor>
+        ),
+      )}
+    </Breadcrumbs>
   );
 }

@@ -1,6 +1,6 @@
 import type { Candidate } from '@corral/failover';
 import { Badge, Tooltip } from '@mantine/core';
-import { shortenIds } from '../../common/ui/short-ids.js';
+import { shortenIds } from '../../common/ui/words.js';
 
 /** A candidate: active, ready to take over, or not. */
 export function CandidateBadge({

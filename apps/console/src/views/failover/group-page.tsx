@@ -1,22 +1,23 @@
-import type { Candidate, GroupStatus } from '@corral/failover';
-import { Alert, Group, Loader, Table, Text } from '@mantine/core';
+import type { Candidate, GroupStatus, Transition } from '@corral/failover';
+import { Alert, Button, Code, Group, Loader, Table, Text } from '@mantine/core';
+import { modals } from '@mantine/modals';
+import { useMay } from '../../common/access/identity.js';
 import { useIsConfirmed } from '../../common/api/freshness.js';
-import { Ago } from '../../common/ui/ago.js';
+import { path, request } from '../../common/api/request.js';
+import { useAction } from '../../common/api/use-action.js';
+import { Ago, useNowMs } from '../../common/ui/ago.js';
 import { Card } from '../../common/ui/card.js';
 import { Empty } from '../../common/ui/empty.js';
+import { Lanes } from '../../common/ui/lanes.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { ProcessNote } from '../../common/ui/process-note.js';
-import { shortenIds } from '../../common/ui/short-ids.js';
+import { describeDuration } from '../../common/ui/time.js';
+import { shortenIds } from '../../common/ui/words.js';
 import { CandidateBadge } from './candidate-badge.js';
-import { FenceNotice } from './fence-notice.js';
-import { obstacleIn } from './obstacle.js';
-import { MaintenanceNotice } from './maintenance-notice.js';
-import { PauseButton, PauseNotice } from './pause.js';
-import { ReadinessNotices } from './readiness.js';
+import { CAUSES, termsOf } from './causes.js';
+import { obstacleIn, ReadinessNotices } from './readiness.js';
 import { SwitchoverButton } from './switchover.js';
-import { TermLine } from './term-line.js';
-import { TransitionList } from './transition-list.js';
 import { useGroup } from './use-group.js';
 
 /** Shows one failover group, and updates the page whenever the group changes. */
@@ -142,4 +143,147 @@ function CandidateRow({
       </Table.Td>
     </Table.Tr>
   );
+}
+
+/** A takeover that waits because the old active could not be fenced: only a person can know that it does no more harm. */
+function FenceNotice({
+  status: { candidates, group },
+}: {
+  readonly status: GroupStatus;
+}): React.JSX.Element | null {
+  const may = useMay();
+  const { isRunning, run } = useAction(() => request(path`v1/failover/${group}/confirm-fenced`, { method: 'POST' }), {
+    done: () => 'Another candidate may become active',
+  });
+  const stuck = candidates.find(({ fencingError }) => fencingError !== undefined);
+  if (stuck === undefined) return null;
+  const ask = (): void => {
+    modals.openConfirmModal({
+      title: 'Is the old active fenced?',
+      children:
+        'Make sure that it is off, or cut off from its data. If it still writes, two processes act at the same time.',
+      labels: { confirm: 'It is fenced', cancel: 'Cancel' },
+      confirmProps: { color: 'red' },
+      onConfirm: () => run(undefined),
+    });
+  };
+  return (
+    <Alert color="red" title={`${stuck.id} cannot take over: the old active could not be fenced`}>
+      <Group justify="space-between">
+        <Text size="sm">{stuck.fencingError}</Text>
+        {may('admin', { failover: group }) && (
+          <Button size="xs" color="red" loading={isRunning} onClick={ask}>
+            Confirm that it is fenced …
+          </Button>
+        )}
+      </Group>
+    </Alert>
+  );
+}
+
+function MaintenanceNotice({
+  status: { group, maintenance },
+}: {
+  readonly status: GroupStatus;
+}): React.JSX.Element | null {
+  if (maintenance === undefined) return null;
+  return (
+    <Alert color="yellow" title="Maintenance mode">
+      Started by {maintenance.askedBy} <Ago atMs={maintenance.sinceMs} />. The agents only watch their databases until
+      someone runs <Code>corral failover maintenance end {group}</Code>.
+    </Alert>
+  );
+}
+
+function PauseButton({ status: { group, paused } }: { readonly status: GroupStatus }): React.JSX.Element | null {
+  const may = useMay();
+  const isPaused = paused !== undefined;
+  const { isRunning, run } = useAction(
+    async (pause: boolean) => {
+      await request(pause ? path`v1/failover/${group}/pause` : path`v1/failover/${group}/resume`, { method: 'POST' });
+      return pause;
+    },
+    { done: (pause) => (pause ? 'Automatic failover is paused' : 'Automatic failover is resumed') },
+  );
+  if (!may('writer', { failover: group })) return null;
+  return (
+    <Button variant="default" loading={isRunning} onClick={() => run(!isPaused)}>
+      {isPaused ? 'Resume failover' : 'Pause failover'}
+    </Button>
+  );
+}
+
+function PauseNotice({ status: { paused } }: { readonly status: GroupStatus }): React.JSX.Element | null {
+  if (paused === undefined) return null;
+  return (
+    <Alert color="yellow" title="Automatic failover is paused">
+      Paused by {paused.askedBy} <Ago atMs={paused.sinceMs} />. If the active fails, no standby takes over.
+    </Alert>
+  );
+}
+
+const SHOWN_MAX = 20;
+
+/** A line for each candidate, with the times in which it was active. A term that a failure began has a red edge. */
+function TermLine({ status }: { readonly status: GroupStatus }): React.JSX.Element {
+  const nowMs = useNowMs();
+  const terms = termsOf(status.transitions, status.active !== undefined, nowMs).slice(-SHOWN_MAX);
+  const names = [...new Set([...status.candidates.map(({ id }) => id), ...terms.map(({ candidate }) => candidate)])];
+  const lanes = names.map((id) => ({
+    id,
+    name: <span title={id}>{shortenIds(id)}</span>,
+    spans: terms
+      .filter(({ candidate }) => candidate === id)
+      .map(({ cause, fromMs, toMs }) => {
+        const { isFailure, text } = CAUSES[cause];
+        return { fromMs, toMs, isFailure, text: `active (${text})` };
+      }),
+  }));
+  return <Lanes lanes={lanes} fromMs={terms[0]?.fromMs ?? nowMs} nowMs={nowMs} />;
+}
+
+const TRANSITION_SHOWN_MAX = 50;
+
+/** What happened to the active, newest first. */
+function TransitionList({ transitions }: { readonly transitions: readonly Transition[] }): React.JSX.Element {
+  return (
+    <Table verticalSpacing={8}>
+      <Table.Tbody>
+        {[...transitions]
+          .reverse()
+          .slice(0, TRANSITION_SHOWN_MAX)
+          .map(({ activeAtMs, askedBy, beganAtMs, cause, from, oldActive, to }) => (
+            <Table.Tr key={activeAtMs}>
+              <Table.Td>
+                <Text size="sm">
+                  <b>{shortenIds(from === undefined || from === to ? to : `${from} → ${to}`)}</b>{' '}
+                  <Text span inherit c={CAUSES[cause].isFailure ? 'red' : 'dimmed'}>
+                    {CAUSES[cause].text}
+                  </Text>
+                </Text>
+                <Text size="xs" c="dimmed">
+                  {[
+                    askedBy === undefined ? undefined : `by ${askedBy}`,
+                    oldActive === undefined
+                      ? undefined
+                      : `the old active was ${oldActive === 'unfenced' ? 'not fenced' : oldActive}`,
+                    from === undefined ? undefined : gapOf(cause, describeDuration(activeAtMs - beganAtMs)),
+                  ]
+                    .filter(Boolean)
+                    .join(', ')}
+                </Text>
+              </Table.Td>
+              <Table.Td ta="right">
+                <Ago atMs={activeAtMs} />
+              </Table.Td>
+            </Table.Tr>
+          ))}
+      </Table.Tbody>
+    </Table>
+  );
+}
+
+/** The group learns of a crash when the session of the active ends, not when the process does. */
+function gapOf(cause: Transition['cause'], duration: string): string {
+  return cause === 'crash' ? `taken over ${duration} after its session ended` : `nothing was active for ${duration}`;
 }

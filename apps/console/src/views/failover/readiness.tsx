@@ -1,7 +1,7 @@
 import type { GroupStatus, Readiness } from '@corral/failover';
 import { Alert, List, Text } from '@mantine/core';
 import { useIsConfirmed } from '../../common/api/freshness.js';
-import { countOf } from '../../common/ui/count-of.js';
+import { countOf } from '../../common/ui/words.js';
 
 const VERDICTS: Readonly<Record<Readiness['state'], { readonly text: string; readonly color: string }>> = {
   ready: { text: 'Ready to fail over', color: 'teal' },
@@ -81,3 +81,7 @@ export function ReadinessSummary({
     </>
   );
 }
+
+/** Why no candidate takes over, while none is active, as a candidate reports it. */
+export const obstacleIn = ({ candidates }: GroupStatus): string | undefined =>
+  candidates.find(({ obstacle }) => obstacle !== undefined)?.obstacle;

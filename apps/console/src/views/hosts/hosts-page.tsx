@@ -1,7 +1,7 @@
 import type { HostView } from '@corral/platform/internal';
 import { Skeleton, Text } from '@mantine/core';
 import { path } from '../../common/api/request.js';
-import { useHosts } from '../../common/registry/use-hosts.js';
+import { useHosts } from '../../common/registry/use-registry.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Dot } from '../../common/ui/dot.js';
 import { RowLink } from '../../common/ui/link.js';

@@ -1,16 +1,21 @@
-import { Anchor, NativeSelect, Skeleton, Tabs } from '@mantine/core';
-import type { MeshStatus } from '@corral/platform/internal';
+import type { IdentityStatus, MeshStatus, ProxyStatus, ServicePolicy } from '@corral/platform/internal';
+import { Alert, Anchor, NativeSelect, SimpleGrid, Skeleton, Stack, Tabs, Text } from '@mantine/core';
+import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { useIdentity, wholeNamespacesOf } from '../../common/access/identity.js';
 import { path } from '../../common/api/request.js';
 import { useAnswer } from '../../common/api/use-answer.js';
+import { type Column, Table } from '../../common/table/table.js';
+import { useNowMs } from '../../common/ui/ago.js';
+import { Card } from '../../common/ui/card.js';
+import { Dot } from '../../common/ui/dot.js';
+import { Empty } from '../../common/ui/empty.js';
+import { Facts } from '../../common/ui/facts.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
+import { describeAge, describeDuration, describeTime } from '../../common/ui/time.js';
 import { toView } from '../../common/ui/to-view.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
-import { Authorities } from './authorities.js';
-import { ProxyList } from './proxy-list.js';
-import { RuleList } from './rule-list.js';
 
 const REFRESH_MS = 3_000;
 const TABS = ['proxies', 'rules', 'authority'];
@@ -57,4 +62,218 @@ export default function MeshPage(): React.JSX.Element {
       </Tabs>
     </Page>
   );
+}
+
+const AUTHORITIES_REFRESH_MS = 10_000;
+const TITLES = { pending: 'Next authority', signing: 'Signing authority', retiring: 'Former authority' } as const;
+
+/** The trusted certificate authorities: one, or several during a rotation. */
+function Authorities(): React.JSX.Element {
+  const { data, problem, reload } = useAnswer<IdentityStatus>('v1/identity', { refreshMs: AUTHORITIES_REFRESH_MS });
+  if (data?.enabled === false) {
+    return <Empty title="This platform issues no certificates">Set platform.identity.enabled to use mutual TLS.</Empty>;
+  }
+  return (
+    <Stack>
+      <ProblemNotice problem={problem} retry={reload} />
+      {data?.problem !== undefined && (
+        <Alert color="red" title="This platform cannot read the certificate authority">
+          {data.problem}
+        </Alert>
+      )}
+      <SimpleGrid cols={{ base: 1, md: 2 }}>
+        {data?.authorities.map(({ expiresAtMs, id, isBuiltIn, signsFromMs, state, subject, trustedUntilMs }) => (
+          <Card key={id} title={TITLES[state]} aside={<Expiry atMs={expiresAtMs} />}>
+            <Facts
+              facts={[
+                ['trust domain', data.trustDomain],
+                ['subject', subject],
+                ['origin', isBuiltIn ? 'built in' : 'imported'],
+                ['fingerprint', id],
+                ['signs from', state === 'retiring' ? undefined : describeTime(signsFromMs)],
+                ['certificates last', state === 'signing' ? describeDuration(data.certificateLifetimeMs) : undefined],
+                ['trusted until', trustedUntilMs && describeTime(trustedUntilMs)],
+              ]}
+            />
+          </Card>
+        ))}
+      </SimpleGrid>
+    </Stack>
+  );
+}
+
+const PROBLEMS_MAX = 5;
+const KINDS = { envoy: 'Envoy', grpc: 'gRPC' } as const;
+
+const COLUMNS: readonly Column<ProxyStatus>[] = [
+  { name: 'id', title: 'Proxy', sortBy: ({ id }) => id, cell: ({ id }) => id },
+  {
+    name: 'service',
+    title: 'Service',
+    isExtra: true,
+    sortBy: ({ service }) => service,
+    cell: ({ service }) => service,
+  },
+  {
+    name: 'process',
+    title: 'Process',
+    isExtra: true,
+    isIn: ({ process }) => process !== undefined,
+    sortBy: ({ process }) => process?.name,
+    cell: ({ process }) => process && <span title={`Incarnation ${process.incarnation}`}>{process.name}</span>,
+  },
+  {
+    name: 'kind',
+    title: 'Kind',
+    width: 90,
+    isExtra: true,
+    sortBy: ({ kind }) => kind,
+    cell: ({ kind }) => kind && KINDS[kind],
+  },
+  { name: 'release', title: 'Release', sortBy: ({ release }) => release, cell: releaseOf },
+  {
+    name: 'certificate',
+    title: 'Certificate',
+    sortBy: ({ certificateExpiresAtMs }) => certificateExpiresAtMs,
+    cell: certificateOf,
+  },
+];
+
+const keyOf = ({ id }: ProxyStatus): string => id;
+const textOf = ({ id, rejection, service }: ProxyStatus): string => `${id} ${service} ${rejection ? 'rejects' : ''}`;
+
+/** The connected proxies, below what they reject or lack. */
+function ProxyList({ proxies }: { readonly proxies: readonly ProxyStatus[] }): React.JSX.Element {
+  if (proxies.length === 0) {
+    return (
+      <Empty title="No proxy is connected" command="corral mesh bootstrap shop > envoy.yaml">
+        Envoy and proxyless gRPC get their routes and certificates from the platform.
+      </Empty>
+    );
+  }
+  const problems = describeProblems(proxies);
+  return (
+    <Stack>
+      {problems.slice(0, PROBLEMS_MAX).map(({ cause, title }) => (
+        <Alert key={`${title} ${cause}`} color="red" title={title} style={{ overflowWrap: 'anywhere' }}>
+          {cause}
+        </Alert>
+      ))}
+      {problems.length > PROBLEMS_MAX && <Text size="sm">And {problems.length - PROBLEMS_MAX} more problems.</Text>}
+      <Table label="Proxies" rows={proxies} columns={COLUMNS} keyOf={keyOf} textOf={textOf} sorting="id" />
+    </Stack>
+  );
+}
+
+function releaseOf({ rejection, release }: ProxyStatus): ReactNode {
+  if (rejection === undefined) return release === 0 ? 'none' : release;
+  return (
+    <Dot
+      color="red"
+      title={rejection.error}
+    >{`${release === 0 ? '' : `${release}, `}rejects ${rejection.release}`}</Dot>
+  );
+}
+
+function certificateOf({ certificateError, certificateExpiresAtMs, hasIdentity, kind }: ProxyStatus): ReactNode {
+  if (certificateExpiresAtMs !== undefined) return <Expiry atMs={certificateExpiresAtMs} />;
+  if (!hasIdentity) return 'none';
+  if (certificateError !== undefined)
+    return (
+      <Dot color="red" title={certificateError}>
+        not issued
+      </Dot>
+    );
+  return kind === 'grpc' ? 'from files' : 'not requested yet';
+}
+
+/** Who may call each service. */
+function RuleList({ status }: { readonly status: MeshStatus }): React.JSX.Element {
+  const { defaults, error, policies, release } = status;
+  const others = { ...defaults, allow: defaults.defaultDeny ? [] : undefined, deny: [] };
+  return (
+    <Stack>
+      {error !== undefined && (
+        <Alert color="red" title={`Release ${release} is invalid; new proxies get the rules below`}>
+          {error}
+        </Alert>
+      )}
+      <Text size="sm" c="dimmed">
+        Only instances with a sidecar or an xDS-enabled gRPC server enforce these rules. <code>corral mesh check</code>{' '}
+        names the others.
+      </Text>
+      <SimpleGrid cols={{ base: 1, md: 2 }}>
+        {policies.map((policy) => (
+          <PolicyCard key={policy.service} {...policy} />
+        ))}
+        <PolicyCard {...others} service={policies.length === 0 ? 'All services' : 'All other services'} />
+      </SimpleGrid>
+    </Stack>
+  );
+}
+
+function PolicyCard({ allow, audit, deny, mtls, service }: ServicePolicy): React.JSX.Element {
+  const allowed = allow === undefined ? `every caller${deny.length > 0 ? ' that is not denied' : ''}` : linesOf(allow);
+  // A caller without an identity could be any of the denied services.
+  const denied = deny.map((rule) => ({ ...rule, plaintext: mtls === 'permissive' }));
+  return (
+    <Card title={service} aside={audit && <Dot color="yellow">audit: rules are not enforced</Dot>}>
+      <Facts
+        facts={[
+          ['mutual TLS', mtls === 'strict' ? 'required' : 'optional (permissive)'],
+          ['denied', linesOf(denied)],
+          ['allowed', allowed ?? 'no caller'],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function linesOf(rules: ServicePolicy['deny']): ReactNode {
+  return rules.length === 0 ? undefined : rules.map((rule, index) => <div key={index}>{describeRule(rule)}</div>);
+}
+
+/** The time that a certificate has left. */
+function Expiry({ atMs }: { readonly atMs: number }): React.JSX.Element {
+  const leftMs = atMs - useNowMs();
+  return (
+    <Dot color={leftMs > 0 ? 'green' : 'red'} title={describeTime(atMs)}>
+      {leftMs > 0 ? `${describeDuration(leftMs)} left` : `expired ${describeAge(-leftMs)}`}
+    </Dot>
+  );
+}
+
+/** A problem that one or more proxies have. */
+interface MeshProblem {
+  readonly title: string;
+  readonly cause: string;
+}
+
+/** Rejections and missing certificates. Proxies with the same cause share an entry, and the largest group comes first. */
+export function describeProblems(proxies: readonly ProxyStatus[]): readonly MeshProblem[] {
+  const groups = new Map<string, { readonly what: string; readonly cause: string; readonly ids: string[] }>();
+  const add = (id: string, what: string, cause: string): void => {
+    const key = `${what}\n${cause}`;
+    const group = groups.get(key) ?? { what, cause, ids: [] };
+    groups.set(key, group);
+    group.ids.push(id);
+  };
+  for (const { certificateError, id, rejection } of proxies) {
+    if (rejection !== undefined) add(id, `Release ${rejection.release} is rejected by`, rejection.error);
+    if (certificateError !== undefined) add(id, 'No certificate is issued to', certificateError);
+  }
+  return [...groups.values()]
+    .sort((a, b) => b.ids.length - a.ids.length)
+    .map(({ cause, ids: [first = '', ...others], what }) => ({
+      title: `${what} ${first}${others.length > 0 ? ` and ${others.length} more` : ''}`,
+      cause,
+    }));
+}
+
+/** The callers and requests that a rule matches. */
+export function describeRule({ from = [], methods, paths, plaintext }: ServicePolicy['deny'][number]): string {
+  const services = from.map((service) => (service === '*' ? 'any service' : service));
+  const callers = [...services, ...(plaintext === true ? ['callers without an identity'] : [])];
+  const requests = [methods?.join(', '), paths?.join(', ')].filter((part) => part !== undefined);
+  return `${callers.join(', ') || 'any caller'}${requests.length > 0 ? `: ${requests.join(' ')}` : ''}`;
 }

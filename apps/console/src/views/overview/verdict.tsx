@@ -3,9 +3,8 @@ import { Alert, Anchor, Group, List, Text } from '@mantine/core';
 import { mdiAlertCircle, mdiCheckCircle } from '@mdi/js';
 import { Link } from 'wouter';
 import { useIsConfirmed } from '../../common/api/freshness.js';
-import { countOf } from '../../common/ui/count-of.js';
 import { Icon } from '../../common/ui/icon.js';
-import { placeOf } from '../../common/ui/place-of.js';
+import { countOf, placeOf } from '../../common/ui/words.js';
 import { leads } from './ensemble.js';
 
 const SHOWN_MAX = 12;

@@ -1,14 +1,15 @@
 import type { ServiceInstance } from '@corral/registry';
-import { Menu } from '@mantine/core';
+import { Menu, NumberInput, Text } from '@mantine/core';
 import { mdiDotsVertical, mdiPause, mdiPlay, mdiStop, mdiWeight } from '@mdi/js';
+import { useState } from 'react';
 import { useMay } from '../../common/access/identity.js';
+import { path, request } from '../../common/api/request.js';
+import { type Action, useAction } from '../../common/api/use-action.js';
 import { DeferredMenu } from '../../common/ui/deferred-menu.js';
+import { Form, openForm } from '../../common/ui/form.js';
 import { Icon } from '../../common/ui/icon.js';
-import { shortenIds } from '../../common/ui/short-ids.js';
-import { confirmIfLast } from './confirm-if-last.js';
+import { shortenIds } from '../../common/ui/words.js';
 import classes from './instance-menu.module.css';
-import { useInstanceChange } from './use-instance-change.js';
-import { askForWeight } from './weight-form.js';
 
 /** What an operator can do with an instance; nothing without the role. */
 export function InstanceMenu({ instance }: { readonly instance: ServiceInstance }): React.JSX.Element | null {
@@ -63,5 +64,99 @@ function Actions({ instance }: { readonly instance: ServiceInstance }): React.JS
         Change weight …
       </Menu.Item>
     </>
+  );
+}
+
+/** Asks first if the instance is the last healthy one of its service, or if that cannot be found out. */
+async function confirmIfLast({ id, service }: ServiceInstance, verb: string, run: () => void): Promise<void> {
+  const healthy = await request<{ instances: readonly ServiceInstance[] }>(
+    path`v1/registry/services/${service}/instances?healthy=true`,
+  ).catch(() => undefined);
+  if (healthy !== undefined && (healthy.instances.length !== 1 || healthy.instances[0]?.id !== id)) return run();
+  openForm(`${verb} the last instance of ${service}?`, (close) => (
+    <Form
+      submit={verb.replace(/^\w+/, '$& it')}
+      color="red"
+      onCancel={close}
+      onSubmit={() => {
+        close();
+        run();
+      }}
+    >
+      <Text size="sm">
+        {shortenIds(id)} {healthy === undefined ? 'may be' : 'is'} the last healthy instance. Without it, calls to{' '}
+        {service} fail.
+      </Text>
+    </Form>
+  ));
+}
+
+/** The properties of an instance that an operator can override. */
+interface InstanceChange {
+  readonly status?: 'DOWN' | 'DRAINING' | 'UP';
+  readonly weight?: number;
+}
+
+const DONE = { UP: 'is enabled', DRAINING: 'is draining', DOWN: 'is disabled' } as const;
+
+/**
+ * Describes the result of a status change. Enabling an instance only removes the operator's override, so its own status or an evacuation of
+ * its host can still keep it out of service.
+ */
+function outcomeOf({ ownStatus, status }: ServiceInstance, asked: keyof typeof DONE): string {
+  if (asked !== 'UP' || status === 'UP') return DONE[asked];
+  return `is still ${status}, because ${ownStatus === status ? 'its process says so' : 'its host is evacuated'}`;
+}
+
+/** Overrides the status or weight of an instance. */
+function useInstanceChange({ id, service }: ServiceInstance): Action<InstanceChange> {
+  return useAction(
+    (change: InstanceChange) =>
+      request<ServiceInstance>(path`v1/registry/services/${service}/instances/${id}/availability`, {
+        method: 'PATCH',
+        body: change,
+      }),
+    {
+      done: (changed, { status, weight }) =>
+        `${shortenIds(id)} ${status === undefined ? `has weight ${weight}` : outcomeOf(changed, status)}`,
+    },
+  );
+}
+
+const WEIGHT_MAX = 1_000_000;
+
+/** Asks for the weight of an instance. */
+function askForWeight(name: string, weight: number, onDone: (weight: number) => void): void {
+  openForm(`Weight of ${name}`, (close) => (
+    <WeightForm
+      weight={weight}
+      onDone={(next) => {
+        close();
+        onDone(next);
+      }}
+    />
+  ));
+}
+
+function WeightForm({
+  weight,
+  onDone,
+}: {
+  readonly weight: number;
+  readonly onDone: (weight: number) => void;
+}): React.JSX.Element {
+  const [value, setValue] = useState<number | string>(weight);
+  return (
+    <Form submit="Change" isValid={typeof value === 'number'} onSubmit={() => onDone(Number(value))}>
+      <NumberInput
+        label="Weight"
+        description="Relative share of the load; 0 for none"
+        value={value}
+        onChange={setValue}
+        min={0}
+        max={WEIGHT_MAX}
+        data-autofocus
+      />
+    </Form>
   );
 }

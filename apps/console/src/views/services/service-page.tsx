@@ -1,27 +1,32 @@
+import type { CheckResult, CheckResults, SubscriberList } from '@corral/platform/internal';
 import type { ServiceInstance } from '@corral/registry';
-import { Alert, Badge, SimpleGrid, Skeleton, Stack } from '@mantine/core';
+import { Alert, Badge, SimpleGrid, Skeleton, Stack, Text } from '@mantine/core';
 import { useMemo } from 'react';
 import { useIsConfirmed } from '../../common/api/freshness.js';
 import { path } from '../../common/api/request.js';
-import { EventsCard } from '../../common/events/events-card.js';
+import { useAnswer } from '../../common/api/use-answer.js';
+import { EventList, EventsCard, useEvents } from '../../common/events/event-list.js';
 import { useLive } from '../../common/live/use-live.js';
 import { stateOf } from '../../common/registry/instance-state.js';
 import { CONDITION_COLORS, useConditions } from '../../common/registry/summary.js';
+import { Ago } from '../../common/ui/ago.js';
+import { Card } from '../../common/ui/card.js';
+import { Empty } from '../../common/ui/empty.js';
+import { Lines } from '../../common/ui/lines.js';
+import { RowLink } from '../../common/ui/link.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
+import { toView } from '../../common/ui/to-view.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
-import { CallersCard } from './callers-card.js';
-import { ConfigurationCard } from './configuration-card.js';
-import { DependenciesCard } from './dependencies-card.js';
+import { countOf } from '../../common/ui/words.js';
+import { CallersCard, DependenciesCard } from './callers-card.js';
 import { HealthCard } from './health-card.js';
 import { InstanceDetails } from './instance-details.js';
-import { foldInstances } from './instances.js';
 import { InstanceTable } from './instance-table.js';
-import { NoInstances } from './no-instances.js';
+import { foldInstances } from './instances.js';
 import { TimeLine } from './time-line.js';
 import { TrafficCard } from './traffic-card.js';
-import { useChecks } from './use-checks.js';
-import { useConfiguration } from './use-configuration.js';
+import { type ServiceConfiguration, useConfiguration } from './use-configuration.js';
 
 /** One service: its health, events, dependencies, callers, configuration and instances. */
 export function ServicePage({ service }: { readonly service: string }): React.JSX.Element {
@@ -103,4 +108,97 @@ function UpCount({
       {isStopped && total === 0 ? 'stopped' : `${up} of ${total} ${isConfirmed ? '' : 'were '}healthy`}
     </Badge>
   );
+}
+
+const SHOWN_MAX = 10;
+const ENDINGS = 'instance.lost,instance.revoked,instance.gone,instance.left';
+
+/**
+ * Shows how the last instances of a service ended. If the timeline has no such events, it shows the command that registers an instance
+ * instead.
+ */
+function NoInstances({
+  service,
+  isStopped,
+}: {
+  readonly service: string;
+  readonly isStopped: boolean;
+}): React.JSX.Element {
+  const { data, problem } = useEvents({ service, kinds: ENDINGS, expand: true, limit: 10 * SHOWN_MAX });
+  if (data === undefined && problem === undefined) return <Skeleton h={120} />;
+  // Gap events pass every filter but say nothing about this service, so they are left out.
+  const events = data?.events.filter(({ kind }) => kind !== 'timeline.gap').slice(0, SHOWN_MAX) ?? [];
+  if (data === undefined || events.length === 0) {
+    const url = new URL(path`v1/registry/services/${service}/instances`, document.baseURI).href;
+    return (
+      <Empty
+        title={isStopped ? 'All instances have deregistered' : 'No instance is registered'}
+        command={`curl -H 'Content-Type: application/json' -d '{"address": "127.0.0.1", "port": 8080, "ttlMs": 60000}' ${url}`}
+      >
+        Calls to the service fail. This registers one for a minute:
+      </Empty>
+    );
+  }
+  return (
+    <Card title={isStopped ? 'All instances have deregistered' : 'No instance is left'}>
+      <Text size="sm" c="dimmed" mb="xs">
+        Calls to the service fail. Its last instances ended like this:
+      </Text>
+      <EventList data={{ ...data, events }} problem={problem} />
+    </Card>
+  );
+}
+
+const REFRESH_MS = 10_000;
+
+/** The last results by instance. They are asked for only where there are checks. */
+function useChecks(service: string, instances: readonly ServiceInstance[]): ReadonlyMap<string, CheckResult> {
+  const isChecked = instances.some(({ checks, health }) => health !== 'unknown' || checks !== undefined);
+  const countOf = (wanted: string): number => instances.filter(({ health }) => health === wanted).length;
+  const { data } = useAnswer<CheckResults>(isChecked ? path`v1/registry/services/${service}/checks` : undefined, {
+    refreshMs: REFRESH_MS,
+    after: `${countOf('failing')} ${countOf('warning')}`,
+  });
+  return useMemo(() => new Map(data?.checks.map((check) => [check.id, check])), [data]);
+}
+
+/** The current release of each application that has the name of the service. */
+function ConfigurationCard({ applications, lists }: ServiceConfiguration): React.JSX.Element {
+  return (
+    <Card title="Configuration">
+      {applications?.length === 0 && (
+        <Text size="sm" c="dimmed">
+          No application that you may read has the name of this service.
+        </Text>
+      )}
+      <Lines columns="minmax(0, 1fr)">
+        {applications?.map(({ application, last, namespace }, at) => (
+          <li key={namespace}>
+            <Text size="sm" style={{ overflowWrap: 'anywhere' }}>
+              <RowLink to={toView(path`/configuration/${namespace}/${application}?tab=history`)} isStrong>
+                {namespace}/{application}
+              </RowLink>
+              {last !== undefined && (
+                <>
+                  {` release ${last.release} by ${last.author}, `}
+                  <Ago atMs={last.createdAtMs} />
+                  {last.comment && `: ${last.comment}`}
+                </>
+              )}
+              <Text span display="block" size="xs" c="dimmed">
+                {lists[at] && spreadOf(lists[at])}
+              </Text>
+            </Text>
+          </li>
+        ))}
+      </Lines>
+    </Card>
+  );
+}
+
+function spreadOf({ release, subscribers }: SubscriberList): string {
+  const running = subscribers.filter((each) => each.release === release && each.unconfirmed !== true).length;
+  const rejecting = subscribers.filter(({ failed }) => failed !== undefined).length;
+  const rejections = rejecting === 0 ? '' : `; ${rejecting} rejected a release`;
+  return `Release ${release} runs in ${running} of ${countOf(subscribers.length, 'subscriber')}${rejections}`;
 }

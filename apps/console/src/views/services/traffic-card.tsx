@@ -1,7 +1,7 @@
 import type { NamedTraffic, ServiceTraffic, TrafficFigures } from '@corral/platform/internal';
 import { SimpleGrid, Table, Text } from '@mantine/core';
 import { useEffect, useState } from 'react';
-import { useEvents } from '../../common/events/use-events.js';
+import { useEvents } from '../../common/events/event-list.js';
 import { Plot } from '../../common/plot/plot.js';
 import { describeMs, describeRate, describeShare, useTraffic } from '../../common/registry/traffic.js';
 import { Card } from '../../common/ui/card.js';

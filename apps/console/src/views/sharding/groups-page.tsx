@@ -4,10 +4,10 @@ import { Link } from 'wouter';
 import { path } from '../../common/api/request.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { Card } from '../../common/ui/card.js';
-import { countOf } from '../../common/ui/count-of.js';
 import { Empty } from '../../common/ui/empty.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
+import { countOf } from '../../common/ui/words.js';
 
 const REFRESH_MS = 3_000;
 

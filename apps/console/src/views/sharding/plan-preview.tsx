@@ -7,7 +7,7 @@ import { useAction } from '../../common/api/use-action.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { Form, openForm } from '../../common/ui/form.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
-import { shortenIds } from '../../common/ui/short-ids.js';
+import { shortenIds } from '../../common/ui/words.js';
 
 /** What is to change about a group, as the API takes it. */
 export type GroupChange = Readonly<Record<string, unknown>>;

@@ -1,16 +1,17 @@
-import type { GroupStatus, WorkerStatus } from '@corral/sharding';
-import { Badge, Group, Text } from '@mantine/core';
-import { useRef } from 'react';
-import { describeDuration } from '../../common/ui/time.js';
+import type { GroupStatus, Plan, WorkerStatus } from '@corral/sharding';
+import { Badge, Button, Group, Menu, Text } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import { cloneElement, type RefObject, useLayoutEffect, useRef } from 'react';
+import { useMay } from '../../common/access/identity.js';
+import { path, request } from '../../common/api/request.js';
+import { useAction } from '../../common/api/use-action.js';
 import { useNowMs } from '../../common/ui/ago.js';
-import { countOf } from '../../common/ui/count-of.js';
+import { type ButtonElement, DeferredMenu } from '../../common/ui/deferred-menu.js';
 import { ProcessNote } from '../../common/ui/process-note.js';
-import { shortenIds } from '../../common/ui/short-ids.js';
+import { describeDuration } from '../../common/ui/time.js';
+import { countOf, shortenIds } from '../../common/ui/words.js';
 import { type Owners, type Tile, tilesByWorker } from './owners.js';
-import { TileMenu } from './tile-menu.js';
-import { useLoads } from './use-loads.js';
-import { useMotion } from './use-motion.js';
-import { WorkerMenu } from './worker-menu.js';
+import { openPlan } from './plan-preview.js';
 import classes from './shard-grid.module.css';
 
 /** With more shards than this, tiles are too small for their names. */
@@ -134,5 +135,136 @@ function ShardTile({ status, tile: { role, shard }, worker }: ShardTileProps): R
         <span>{shard}</span>
       </button>
     </TileMenu>
+  );
+}
+
+interface TileMenuProps {
+  readonly shard: string;
+  readonly owner: string | undefined;
+  readonly isPinned: boolean;
+  readonly status: GroupStatus;
+}
+
+/** Opens from the tile of a shard, for those who may move it. */
+function TileMenu({
+  children,
+  ...props
+}: TileMenuProps & { readonly children: ButtonElement }): React.JSX.Element {
+  const may = useMay();
+  if (!may('writer', { sharding: props.status.group })) return cloneElement(children, { disabled: true });
+  return (
+    <DeferredMenu width={220} position="bottom-start" button={children}>
+      <Moves {...props} />
+    </DeferredMenu>
+  );
+}
+
+/** Moves one shard, once or for good. */
+function Moves({ isPinned, owner, shard, status: { group, workers } }: TileMenuProps): React.JSX.Element {
+  const move = useAction(
+    (worker: string) => request(path`v1/sharding/${group}/move`, { method: 'POST', body: { shard, worker } }),
+    { done: (_output, worker) => `Shard ${shard} goes to ${worker}` },
+  );
+  const change = useAction((body: object) => request(path`v1/sharding/${group}/apply`, { method: 'POST', body }), {
+    done: () => (isPinned ? `Shard ${shard} may move again` : `Shard ${shard} stays where it is`),
+  });
+  const others = workers.filter(
+    ({ awaySinceMs, id, isDraining }) => id !== owner && awaySinceMs === undefined && !isDraining,
+  );
+  return (
+    <>
+      <Menu.Label>Move shard {shard} to</Menu.Label>
+      {others.map(({ id }) => (
+        <Menu.Item key={id} onClick={() => move.run(id)}>
+          {shortenIds(id)}
+        </Menu.Item>
+      ))}
+      {others.length === 0 && <Menu.Item disabled>no other worker</Menu.Item>}
+      {owner !== undefined && (
+        <>
+          <Menu.Divider />
+          <Menu.Item onClick={() => change.run(isPinned ? { unpin: shard } : { pin: { shard, worker: owner } })}>
+            {isPinned ? 'Unpin' : 'Pin it here'}
+          </Menu.Item>
+        </>
+      )}
+    </>
+  );
+}
+
+const REFRESH_MS = 10_000;
+
+/** The load of each worker now, as the group weighs its shards. */
+function useLoads(group: string): ReadonlyMap<string, number> {
+  const { data } = useQuery({
+    queryKey: ['loads', group],
+    // A plan without a change tells the loads as they are.
+    queryFn: ({ signal }) => request<Plan>(path`v1/sharding/${group}/plan`, { method: 'POST', body: {}, signal }),
+    select: ({ loads }) => new Map(loads.map(({ before, worker }) => [worker, before])),
+    refetchInterval: REFRESH_MS,
+  });
+  return data ?? NONE;
+}
+
+const NONE: ReadonlyMap<string, number> = new Map();
+
+const DURATION_MS = 600;
+
+interface Place {
+  readonly left: number;
+  readonly top: number;
+}
+
+/** Lets the elements with `data-tile` glide from where they were to where they are. */
+function useMotion(box: RefObject<HTMLElement | null>): void {
+  const places = useRef<ReadonlyMap<string, Place>>(new Map());
+  useLayoutEffect(() => {
+    const origin = box.current?.getBoundingClientRect();
+    if (origin === undefined || box.current === null) return;
+    const next = new Map<string, Place>();
+    const isStill = matchMedia('(prefers-reduced-motion: reduce)').matches;
+    for (const element of box.current.querySelectorAll<HTMLElement>('[data-tile]')) {
+      const { left, top } = element.getBoundingClientRect();
+      const name = element.dataset['tile'] ?? '';
+      const place = { left: left - origin.left, top: top - origin.top };
+      next.set(name, place);
+      const before = places.current.get(name);
+      if (before === undefined || isStill) continue;
+      const [x, y] = [before.left - place.left, before.top - place.top];
+      if (x === 0 && y === 0) continue;
+      element.animate(
+        [
+          { transform: `translate(${x}px, ${y}px)`, zIndex: 1 },
+          { transform: 'none', zIndex: 1 },
+        ],
+        {
+          duration: DURATION_MS,
+          easing: 'ease-in-out',
+        },
+      );
+    }
+    places.current = next;
+  });
+}
+
+/** Drains a worker, or gives it shards again; both with a preview. */
+function WorkerMenu({
+  group,
+  worker: { id, isDraining },
+}: {
+  readonly group: string;
+  readonly worker: WorkerStatus;
+}): React.JSX.Element | null {
+  const may = useMay();
+  if (!may('writer', { sharding: group })) return null;
+  const name = shortenIds(id);
+  return isDraining === true ? (
+    <Button size="compact-xs" variant="default" onClick={() => openPlan(group, `Undrain ${name}`, { with: [id] })}>
+      Undrain
+    </Button>
+  ) : (
+    <Button size="compact-xs" variant="default" onClick={() => openPlan(group, `Drain ${name}`, { without: [id] })}>
+      Drain
+    </Button>
   );
 }

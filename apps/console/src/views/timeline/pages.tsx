@@ -1,10 +1,9 @@
 import { Autocomplete, Button, Checkbox, Group, NativeSelect, SimpleGrid } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { useEffect, useRef } from 'react';
-import { EventList } from '../../common/events/event-list.js';
-import { useEvents } from '../../common/events/use-events.js';
+import { EventList, useEvents } from '../../common/events/event-list.js';
 import { useSummary } from '../../common/registry/summary.js';
-import { useHosts } from '../../common/registry/use-hosts.js';
+import { useHosts } from '../../common/registry/use-registry.js';
 import { Card } from '../../common/ui/card.js';
 import { Page } from '../../common/ui/page.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';

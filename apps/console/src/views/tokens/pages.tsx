@@ -1,13 +1,16 @@
-import type { TokenInfo, TokenList } from '@corral/platform/internal';
-import { Button, Group, Skeleton, Text } from '@mantine/core';
+import type { IssuedToken, TokenInfo, TokenList } from '@corral/platform/internal';
+import { Button, Checkbox, Group, NativeSelect, NumberInput, Skeleton, Text, TextInput } from '@mantine/core';
+import { useState } from 'react';
+import { path, request } from '../../common/api/request.js';
+import { useAction } from '../../common/api/use-action.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { type Column, Table } from '../../common/table/table.js';
+import { Command } from '../../common/ui/command.js';
 import { Dot } from '../../common/ui/dot.js';
-import { openForm } from '../../common/ui/form.js';
+import { Form, openForm } from '../../common/ui/form.js';
 import { RowButton } from '../../common/ui/link.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
-import { IssueForm, RevokeForm, RotateForm } from './token-forms.js';
 
 const COLORS = { valid: 'teal', expiring: 'yellow', expired: 'red' } as const;
 
@@ -99,5 +102,176 @@ export default function TokensPage(): React.JSX.Element {
         />
       )}
     </Page>
+  );
+}
+
+const DAY_MS = 86_400_000;
+const ROLES = ['viewer', 'reader', 'writer', 'admin'];
+const SCOPES = ['namespace', 'services', 'locks', 'failover', 'sharding'];
+
+const EVERYTHING = 'everything';
+
+interface TokenFormProps {
+  readonly name: string;
+  readonly close: () => void;
+}
+
+interface GrantRow {
+  readonly role: string;
+  readonly scope: string;
+  readonly name: string;
+}
+
+const NEW_ROW: GrantRow = { role: 'viewer', scope: 'namespace', name: '' };
+
+function IssueForm({ close }: Pick<TokenFormProps, 'close'>): React.JSX.Element {
+  const [name, setName] = useState('');
+  const [days, setDays] = useState<number | string>('');
+  const [rows, setRows] = useState([NEW_ROW]);
+  const [issued, setIssued] = useState<IssuedToken>();
+  const grants = rows.flatMap(({ name: on, role, scope }) =>
+    // A prefix needs no star, and would match nothing with one.
+    (scope === EVERYTHING ? SCOPES : [scope]).map((each) => ({
+      role,
+      [each]: scope === EVERYTHING ? '*' : on.replace(/(?<=.)\*$/, ''),
+    })),
+  );
+  const body = { grants, expiresInMs: days === '' ? undefined : Number(days) * DAY_MS };
+  const issue = useAction(() => request<IssuedToken>(path`v1/tokens/${name}`, { method: 'POST', body }), {
+    done: () => `Issued ${name}`,
+    onDone: setIssued,
+    showsProblem: true,
+  });
+  if (issued !== undefined) return <Secret {...issued} close={close} />;
+  return (
+    <Form
+      submit="Issue"
+      onSubmit={() => issue.run(undefined)}
+      onCancel={close}
+      isValid={name !== '' && rows.every((row) => row.name !== '' || row.scope === EVERYTHING)}
+      isRunning={issue.isRunning}
+      problem={issue.problem}
+    >
+      <TextInput
+        label="Token name"
+        value={name}
+        onChange={({ target }) => setName(target.value.trim())}
+        data-autofocus
+      />
+      {rows.map((row, at) => (
+        <GrantFields
+          key={at}
+          row={row}
+          onChange={(changed) => setRows(rows.map((each, other) => (other === at ? changed : each)))}
+        />
+      ))}
+      <Group grow>
+        <Button variant="default" onClick={() => setRows([...rows, NEW_ROW])}>
+          Add a grant
+        </Button>
+        <Button variant="default" disabled={rows.length === 1} onClick={() => setRows(rows.slice(0, -1))}>
+          Remove the last
+        </Button>
+      </Group>
+      <NumberInput
+        label="Lifetime in days"
+        placeholder="Unlimited"
+        value={days}
+        onChange={setDays}
+        min={1}
+        allowDecimal={false}
+        hideControls
+      />
+    </Form>
+  );
+}
+
+function GrantFields({
+  onChange,
+  row,
+}: {
+  readonly row: GrantRow;
+  readonly onChange: (row: GrantRow) => void;
+}): React.JSX.Element {
+  const isNamespace = row.scope === 'namespace';
+  return (
+    <Group grow>
+      <NativeSelect
+        label="Role"
+        data={ROLES}
+        value={row.role}
+        onChange={({ target }) => onChange({ ...row, role: target.value })}
+      />
+      <NativeSelect
+        label="Scope"
+        data={[...SCOPES, EVERYTHING]}
+        value={row.scope}
+        onChange={({ target }) => onChange({ ...row, scope: target.value })}
+      />
+      <TextInput
+        label={isNamespace ? 'Name' : 'Prefix'}
+        placeholder={isNamespace ? 'shop, shop/pricing or *' : 'shop- or *'}
+        value={row.scope === EVERYTHING ? '*' : row.name}
+        disabled={row.scope === EVERYTHING}
+        onChange={({ target }) => onChange({ ...row, name: target.value.trim() })}
+      />
+    </Group>
+  );
+}
+
+function RotateForm({ close, name }: TokenFormProps): React.JSX.Element {
+  const [issued, setIssued] = useState<IssuedToken>();
+  const [hasLeaked, setLeaked] = useState(false);
+  const body = hasLeaked ? { graceMs: 0 } : {};
+  const rotate = useAction(() => request<IssuedToken>(path`v1/tokens/${name}/rotate`, { method: 'POST', body }), {
+    done: () => `Rotated ${name}`,
+    onDone: setIssued,
+    showsProblem: true,
+  });
+  if (issued !== undefined) return <Secret {...issued} close={close} />;
+  return (
+    <Form
+      submit="Rotate"
+      onSubmit={() => rotate.run(undefined)}
+      onCancel={close}
+      isRunning={rotate.isRunning}
+      problem={rotate.problem}
+    >
+      <Text>The token gets a new secret. The present one keeps working for one day, unless it expires sooner.</Text>
+      <Checkbox
+        label="It has leaked: end the present secret now"
+        checked={hasLeaked}
+        onChange={({ target }) => setLeaked(target.checked)}
+      />
+    </Form>
+  );
+}
+
+function RevokeForm({ close, name }: TokenFormProps): React.JSX.Element {
+  const revoke = useAction(() => request(path`v1/tokens/${name}`, { method: 'DELETE' }), {
+    done: () => `Revoked ${name}`,
+    onDone: close,
+    showsProblem: true,
+  });
+  return (
+    <Form
+      submit="Revoke"
+      color="red"
+      onSubmit={() => revoke.run(undefined)}
+      onCancel={close}
+      isRunning={revoke.isRunning}
+      problem={revoke.problem}
+    >
+      <Text>Every platform rejects the token at once, and its instances and locks end. This cannot be undone.</Text>
+    </Form>
+  );
+}
+
+function Secret({ close, token }: IssuedToken & TokenFormProps): React.JSX.Element {
+  return (
+    <Form submit="Done" onSubmit={close}>
+      <Text>Copy the token now. Corral stores only its hash, and cannot show it again.</Text>
+      <Command>{token}</Command>
+    </Form>
   );
 }

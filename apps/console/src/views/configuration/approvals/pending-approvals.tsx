@@ -1,10 +1,16 @@
-import type { Approval } from '@corral/live-config';
-import { Alert, Button, Group, Stack, Text } from '@mantine/core';
-import { path } from '../../../common/api/request.js';
+import type { Approval, ApprovalDetails } from '@corral/live-config';
+import { Alert, Button, Group, Skeleton, Stack, Text, TextInput } from '@mantine/core';
+import { useState } from 'react';
+import { useMay } from '../../../common/access/identity.js';
+import { path, request } from '../../../common/api/request.js';
+import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import { Ago, useNowMs } from '../../../common/ui/ago.js';
-import { DEFAULTS, idOf } from '../scope.js';
-import { openReview } from './review.js';
+import { openForm } from '../../../common/ui/form.js';
+import { ProblemNotice } from '../../../common/ui/problem-notice.js';
+import { KeyDiffs } from '../history/release-diff.js';
+import { PlanSummary } from '../publish/release-plan.js';
+import { DEFAULTS, idOf, nameOf } from '../scope.js';
 
 const REFRESH_MS = 5_000;
 /** The author learns here why a proposal was rejected, and finds what it had changed. */
@@ -61,5 +67,95 @@ function summaryOf({ kind, comment, changes, schemas }: Approval): string {
     [...changes.map((change) => `${change.kind} ${idOf(change)}`), ...schemas.map((name) => `schema ${name}`)].join(
       ', ',
     )
+  );
+}
+
+/** Shows what a proposal would change, and takes the decision. */
+function openReview(approval: Approval): void {
+  const { namespace, application = DEFAULTS } = approval.scope;
+  openForm(
+    `Proposal for ${nameOf({ namespace, application })}`,
+    (close) => <Review approval={approval} onDone={close} />,
+    'xl',
+  );
+}
+
+function Review({ approval, onDone }: { readonly approval: Approval; readonly onDone: () => void }): React.JSX.Element {
+  const { namespace } = approval.scope;
+  const url = path`v1/config/namespaces/${namespace}/approvals/${approval.id}`;
+  const mayDecide = useMay()('writer', { namespace });
+  const read = useAnswer<ApprovalDetails>(url);
+  const [reason, setReason] = useState('');
+  const { isRunning, problem, run } = useAction(
+    (decision: 'approve' | 'reject') =>
+      request(`${url}/${decision}`, { method: 'POST', ...(decision === 'reject' && { body: { reason } }) }),
+    {
+      done: (_, decision) =>
+        decision === 'reject'
+          ? 'Rejected the proposal'
+          : read.data?.stages
+            ? 'Approved; its rollout has begun'
+            : 'Approved and released',
+      onDone,
+      showsProblem: true,
+    },
+  );
+  const { status } = read.data ?? approval;
+  return (
+    <Stack>
+      <Heading approval={read.data ?? approval} />
+      {read.data === undefined ? (
+        read.problem === undefined && <Skeleton h={120} />
+      ) : (
+        <KeyDiffs
+          documents={[
+            ...read.data.documents,
+            ...read.data.schemaDiffs.map((diff) => ({ ...diff, name: `schema of ${diff.name}`, values: [] })),
+          ]}
+        />
+      )}
+      {read.data && (read.data.stages ?? read.data.strategySkipped ?? read.data.warnings) && (
+        <PlanSummary plan={read.data} />
+      )}
+      <ProblemNotice problem={problem ?? read.problem} />
+      {read.data?.isOwn && <Alert p="xs">This is your own proposal, so another person must approve it.</Alert>}
+      {mayDecide && status !== 'rejected' && (
+        <Group align="flex-end">
+          <TextInput
+            label="Reason for rejecting"
+            flex="1 1 200px"
+            value={reason}
+            onChange={(event) => setReason(event.currentTarget.value)}
+          />
+          <Button variant="default" disabled={reason === '' || isRunning} onClick={() => run('reject')}>
+            Reject
+          </Button>
+          <Button
+            disabled={status !== 'pending' || read.data === undefined || read.data.isOwn === true}
+            loading={isRunning}
+            onClick={() => run('approve')}
+          >
+            Approve and release
+          </Button>
+        </Group>
+      )}
+    </Stack>
+  );
+}
+
+function Heading({ approval }: { readonly approval: Approval }): React.JSX.Element {
+  const { author, base, comment, kind, promotedFrom, status } = approval;
+  return (
+    <>
+      {' '}
+      <Text size="sm">
+        {author} proposed {kind === 'removal' ? 'to delete the application' : 'this change'} on release {base}
+        {promotedFrom && `, promoted from ${promotedFrom}`}
+        {comment !== '' && `: ${comment}`}
+      </Text>
+      {status === 'outdated' && (
+        <Alert color="yellow">A later release conflicts with this proposal. Reject it, and make a new one.</Alert>
+      )}
+    </>
   );
 }

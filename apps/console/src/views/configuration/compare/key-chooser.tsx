@@ -1,7 +1,6 @@
 import { Button, Text } from '@mantine/core';
 import { type ReactNode, useState } from 'react';
-import { searchRows } from '../../../common/table/sorting.js';
-import { type Column, Table } from '../../../common/table/table.js';
+import { type Column, searchRows, Table } from '../../../common/table/table.js';
 import { useUrlState } from '../../../common/ui/use-url-state.js';
 import { KeyName } from '../keys/cells.js';
 import { ActionBar } from '../publish/action-bar.js';

@@ -1,19 +1,17 @@
 import type { StoredDocument } from '@corral/live-config/internal';
-import { Alert, Button, Group, Skeleton, Text } from '@mantine/core';
+import { Alert, Button, Group, Skeleton, Stack, Text } from '@mantine/core';
 import { useCallback, useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
+import { asProblem, type Problem } from '../../../common/api/problem.js';
 import { path, request } from '../../../common/api/request.js';
-import { asProblem } from '../../../common/api/problem.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import type { ValueProblem } from '../../../common/editor/code-editor.js';
 import { CodeEditor } from '../../../common/editor/lazy.js';
 import { ProblemNotice } from '../../../common/ui/problem-notice.js';
+import { ReleaseDiff } from '../history/release-diff.js';
 import { apiOf, type DocumentKey, idOf, type Scope } from '../scope.js';
-import { DraftConflict } from './draft-conflict.js';
-import { changesOf, type Draft, useDrafts } from './drafts.js';
-import { isOvertaken, type ListedDocument } from './use-documents.js';
-import { valueProblems } from './value-problems.js';
+import { changesOf, type Draft, isOvertaken, type ListedDocument, useDrafts } from './drafts.js';
 
 /** A document to be looked at or changed. */
 export interface DocumentEditorProps {
@@ -144,3 +142,48 @@ const EncryptedNotice = (): React.JSX.Element => (
     This document is encrypted as a whole. Reveal it to read or edit it; it stays encrypted when it is published.
   </Alert>
 );
+
+interface DraftConflictProps {
+  readonly scope: Scope;
+  readonly release: number;
+  readonly draft: Draft;
+  readonly onKeep: () => void;
+  readonly onDiscard: () => void;
+}
+
+/** Shows what another editor released while a draft was being written. */
+function DraftConflict({ scope, release, draft, onKeep, onDiscard }: DraftConflictProps): React.JSX.Element {
+  return (
+    <Alert color="yellow" title={`${idOf(draft)} has changed since you began to edit it`}>
+      <Stack gap="sm">
+        <Text size="sm">
+          Publishing your draft as it is would undo this change. Copy it into your draft, or discard the draft.
+        </Text>
+        <ReleaseDiff scope={scope} from={draft.base?.release ?? release - 1} to={release} only={idOf(draft)} />
+        <Group gap="xs">
+          <Button size="xs" variant="default" onClick={onDiscard}>
+            Discard my draft
+          </Button>
+          <Button size="xs" variant="default" onClick={onKeep}>
+            Continue with my draft
+          </Button>
+        </Group>
+      </Stack>
+    </Alert>
+  );
+}
+
+/** What the platform says is wrong with a document, by the values in it. What is about other documents is named. */
+export function valueProblems(
+  { errors, message }: Pick<Problem, 'errors' | 'message'>,
+  document: string,
+): readonly ValueProblem[] {
+  if (errors.length === 0) return [{ pointer: '', message }];
+  return errors.map((error) => {
+    const slash = error.field.indexOf('/');
+    const [name, pointer] = slash < 0 ? [error.field, ''] : [error.field.slice(0, slash), error.field.slice(slash)];
+    // The schema of all documents together is called *.
+    const isHere = name === document || name === '*' || name.startsWith('changes[');
+    return { pointer: isHere ? pointer : '', message: isHere ? error.message : `${name}${pointer} ${error.message}` };
+  });
+}

@@ -1,7 +1,9 @@
+import type { DocumentInfo } from '@corral/live-config/internal';
 import { useCallback } from 'react';
+import { useAnswer } from '../../../common/api/use-answer.js';
 import type { TextFormat } from '../../../common/editor/locate.js';
 import { useDraftList } from '../draft-store.js';
-import { type DocumentKey, idOf, type Scope } from '../scope.js';
+import { apiOf, type DocumentKey, idOf, type Scope } from '../scope.js';
 
 /** A document as it is to be released. */
 export interface Draft extends DocumentKey {
@@ -17,7 +19,7 @@ export interface Draft extends DocumentKey {
 }
 
 /** Changes that are not released yet, by document. */
-export type Drafts = ReadonlyMap<string, Draft>;
+type Drafts = ReadonlyMap<string, Draft>;
 
 /** A ciphertext that has left the text may have been replaced by a new secret, which needs no mark. */
 const hasSecret = ({ content = '', encrypted, released = '' }: Draft): boolean =>
@@ -56,3 +58,24 @@ export const changesOf = (drafts: Iterable<Draft>): readonly object[] =>
     ...(profile !== undefined && { profile }),
     ...(content === undefined ? { delete: true } : { format, content, encrypted }),
   }));
+
+/** A document that is released, or about to be. */
+export interface ListedDocument extends DocumentKey {
+  /** Absent if it is not released. */
+  readonly hash?: string;
+}
+
+/** The documents of exactly this release, then those that are new; `undefined` until they are known. */
+export function useDocuments(scope: Scope, release: number, drafts: Drafts): readonly ListedDocument[] | undefined {
+  const { data } = useAnswer<{ documents: readonly DocumentInfo[] }>(
+    release === 0 ? undefined : `${apiOf(scope)}/documents?release=${release}`,
+  );
+  if (release > 0 && data === undefined) return undefined;
+  const released = data?.documents ?? [];
+  const ids = new Set(released.map(idOf));
+  return [...released, ...[...drafts.values()].filter((draft) => !ids.has(idOf(draft)))];
+}
+
+/** Whether another editor has changed, created or deleted the document since the draft began. */
+export const isOvertaken = (draft: Draft | undefined, { hash }: ListedDocument): boolean =>
+  draft !== undefined && draft.base?.hash !== hash;

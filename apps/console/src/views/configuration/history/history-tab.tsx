@@ -3,12 +3,12 @@ import { Badge, Button, Group, Loader, Select, SimpleGrid, Text } from '@mantine
 import { useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
-import { Empty } from '../../../common/ui/empty.js';
 import { Ago } from '../../../common/ui/ago.js';
+import { Empty } from '../../../common/ui/empty.js';
 import { useUrlState } from '../../../common/ui/use-url-state.js';
 import { describeRejections, rejectionsOf } from '../running.js';
 import { apiOf, DEFAULTS, idOf, type Scope } from '../scope.js';
-import { useSubscribers } from '../use-subscribers.js';
+import { useSubscribers } from '../use-scopes.js';
 import classes from './history-tab.module.css';
 import { ReleaseDiff } from './release-diff.js';
 import { askToRollBack } from './roll-back.js';

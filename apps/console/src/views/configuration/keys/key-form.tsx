@@ -3,11 +3,10 @@ import { Button, Group, Select, Stack, Text, Textarea, TextInput } from '@mantin
 import { useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
 import { useAction } from '../../../common/api/use-action.js';
-import { Form, Option, openForm } from '../../../common/ui/form.js';
+import { Form, openForm, Option } from '../../../common/ui/form.js';
 import { MASK } from '../leaves.js';
 import { type Scope, subjectOf } from '../scope.js';
 import { LastChange, withoutQuotes } from './cells.js';
-import { DeclaredInput, hasOwnInput, isOutOfRange } from './declared-input.js';
 import { ENCRYPT_MARK, type KeyDraft, REMOVE_MARK, useKeyDrafts } from './key-drafts.js';
 import { NO_PROFILES, revealKey } from './use-keys.js';
 
@@ -281,5 +280,46 @@ function RevealButton({
         Each reveal is audited. A new value is encrypted too.
       </Text>
     </Group>
+  );
+}
+
+interface DeclaredInputProps {
+  readonly declared: ListedDeclaredKey;
+  readonly text: string;
+  readonly onChange: (text: string) => void;
+}
+
+const hasOwnInput = (declared: ListedDeclaredKey | undefined): declared is ListedDeclaredKey =>
+  declared?.choices !== undefined || ['boolean', 'integer', 'number'].includes(declared?.type ?? '');
+
+/** A text that is no number passes, because the service may convert one such as `5s` itself. */
+function isOutOfRange(declared: ListedDeclaredKey | undefined, text: string): boolean {
+  const value = text.trim() === '' ? Number.NaN : Number(text);
+  return value < (declared?.minimum ?? -Infinity) || value > (declared?.maximum ?? Infinity);
+}
+
+/** Offers the choices of a key, or a number with its limits. The number stays a text, so that no digit is rounded away. */
+function DeclaredInput({ declared, onChange, text }: DeclaredInputProps): React.JSX.Element {
+  const { allowed, defaultText, type } = declared;
+  const choices = type === 'boolean' ? ['true', 'false'] : declared.choices?.map(withoutQuotes);
+  const byDefault = defaultText === undefined ? '' : `The service's default is ${withoutQuotes(defaultText)}.`;
+  if (choices !== undefined) {
+    const data = [...new Set([...choices, ...(text === '' ? [] : [text])])];
+    const choose = (next: string | null): void => onChange(next ?? text);
+    return (
+      <Select label="Value" description={byDefault} data={data} value={text} onChange={choose} allowDeselect={false} />
+    );
+  }
+  return (
+    <TextInput
+      label="Value"
+      description={`It takes ${allowed}. ${byDefault}`}
+      error={isOutOfRange(declared, text) && `It must be ${allowed}`}
+      value={text}
+      onChange={(event) => onChange(event.currentTarget.value)}
+      onFocus={({ currentTarget }) => currentTarget.select()}
+      autoComplete="off"
+      data-autofocus
+    />
   );
 }

@@ -5,7 +5,7 @@ import { request } from '../../../common/api/request.js';
 import { type Answer, useAnswer } from '../../../common/api/use-answer.js';
 import { useUrlState } from '../../../common/ui/use-url-state.js';
 import { apiOf, type Scope } from '../scope.js';
-import { useSubscribers } from '../use-subscribers.js';
+import { useSubscribers } from '../use-scopes.js';
 
 /** In a URL, this stands for the deliberate choice of no profile. */
 export const NO_PROFILES = '-';

@@ -1,6 +1,5 @@
 import { Button, Text } from '@mantine/core';
-import { useDrafts } from '../documents/drafts.js';
-import { isOvertaken, useDocuments } from '../documents/use-documents.js';
+import { isOvertaken, useDocuments, useDrafts } from '../documents/drafts.js';
 import { useKeyDrafts } from '../keys/key-drafts.js';
 import { idOf, type Scope } from '../scope.js';
 import { ActionBar } from './action-bar.js';

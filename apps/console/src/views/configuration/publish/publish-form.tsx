@@ -1,18 +1,16 @@
 import type { KeyEdit, ReleaseChoices, ReleasePlan } from '@corral/live-config';
-import { Alert, Skeleton, Text, TextInput } from '@mantine/core';
+import { Alert, Group, NumberInput, Radio, Skeleton, Stack, Switch, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useIdentity, useMay } from '../../../common/access/identity.js';
 import { asProblem, Problem } from '../../../common/api/problem.js';
 import { request } from '../../../common/api/request.js';
 import { useAction } from '../../../common/api/use-action.js';
-import { useAnswer } from '../../../common/api/use-answer.js';
-import { usePosted } from '../../../common/api/use-posted.js';
+import { useAnswer, usePosted } from '../../../common/api/use-answer.js';
 import { DiffView } from '../../../common/editor/lazy.js';
-import { Form, Option, openForm } from '../../../common/ui/form.js';
+import { Form, openForm, Option } from '../../../common/ui/form.js';
 import { describeOutcome, releaseOrPropose } from '../approvals/release-or-propose.js';
 import { changesOf, type Draft } from '../documents/drafts.js';
 import { apiOf, idOf, nameOf, type Scope, subjectOf } from '../scope.js';
-import { choiceOf, FIRST_PACE, PaceInput } from './pace-input.js';
 import { PlanSummary } from './release-plan.js';
 import { ValueChanges } from './value-changes.js';
 
@@ -203,4 +201,110 @@ function DraftDiff({ draft }: { readonly draft: Draft }): React.JSX.Element {
       />
     </div>
   );
+}
+
+/** How fast a release reaches instances. */
+interface Pace {
+  /** The name of a strategy, or `_all` or `_gradual`, which no strategy can be called. */
+  readonly kind: string;
+  /** Of each stage: `10, 50`. */
+  readonly percents: string;
+  /** Of each stage. */
+  readonly minutes: number;
+  /** A person promotes each stage. */
+  readonly isManual: boolean;
+}
+
+const FIRST_PACE: Pace = { kind: 'canary', percents: '10, 50', minutes: 5, isManual: false };
+
+/** Returns the fields of a release that ask for this pace, or `undefined` while its stages are invalid. */
+function choiceOf(
+  { isManual, kind, minutes, percents }: Pace,
+  { requiredStrategy }: ReleaseChoices,
+): object | undefined {
+  if (requiredStrategy !== undefined || kind === '_all') return {};
+  if (kind !== '_gradual') return { strategy: kind };
+  const stages = stagesOf(percents, minutes, isManual);
+  return stages && { rollout: { stages } };
+}
+
+/** Asks whether all instances get a release at once, or some of them first. */
+function PaceInput({
+  pace,
+  choices: { requiredStrategy, strategies },
+  onChange,
+}: {
+  readonly pace: Pace;
+  readonly choices: ReleaseChoices;
+  readonly onChange: (pace: Pace) => void;
+}): React.JSX.Element {
+  const { isManual, kind, minutes, percents } = pace;
+  const isValid = stagesOf(percents, minutes, isManual) !== undefined;
+  if (requiredStrategy !== undefined)
+    return <Text size="sm">The namespace requires the strategy {requiredStrategy}.</Text>;
+  return (
+    <Stack gap="sm">
+      <Radio.Group label="Strategy" value={kind} onChange={(next) => onChange({ ...pace, kind: next })}>
+        <Group mt={6}>
+          {strategies.map((name) => (
+            <Radio key={name} value={name} label={name === 'canary' ? 'Canary first' : name} />
+          ))}
+          <Radio value="_all" label="All instances at once" />
+          <Radio value="_gradual" label="Staged rollout" />
+        </Group>
+      </Radio.Group>
+      {kind === '_gradual' && (
+        <Group align="flex-start" grow preventGrowOverflow={false}>
+          <TextInput
+            label="Percent of the instances"
+            description="One value per stage; all instances follow the last"
+            value={percents}
+            error={isValid ? undefined : 'must be increasing numbers up to 100, such as 10, 50'}
+            onChange={(event) => onChange({ ...pace, percents: event.currentTarget.value })}
+          />
+          <NumberInput
+            label="Minutes per stage"
+            description="Rolls back if an instance rejects it"
+            value={minutes}
+            min={0}
+            onChange={(next) => onChange({ ...pace, minutes: Number(next) })}
+          />
+          <Switch
+            mt={30}
+            label="Promote each stage manually"
+            checked={isManual}
+            onChange={(event) => onChange({ ...pace, isManual: event.currentTarget.checked })}
+          />
+        </Group>
+      )}
+    </Stack>
+  );
+}
+
+/** A stage of a gradual release, as the API takes it. */
+interface Stage {
+  readonly select: { readonly percent: number };
+  readonly soakMs: number;
+  readonly promote: 'auto' | 'manual';
+  /** All go back when an instance refuses the release. */
+  readonly gate: 'applied';
+}
+
+const MINUTE_MS = 60_000;
+
+/** The stages that a person means by `10, 50`; `undefined` when that is no growing list of percentages. */
+export function stagesOf(percents: string, minutes: number, isManual: boolean): readonly Stage[] | undefined {
+  const numbers = percents
+    .split(/[\s,%]+/)
+    .filter(Boolean)
+    .map(Number);
+  const isGrowing = numbers.every((percent, i) => percent > (numbers[i - 1] ?? 0) && percent <= 100);
+  if (numbers.length === 0 || !isGrowing) return undefined;
+  const promote = isManual ? 'manual' : 'auto';
+  return numbers.map((percent) => ({
+    select: { percent },
+    soakMs: Math.round(minutes * MINUTE_MS),
+    promote,
+    gate: 'applied',
+  }));
 }

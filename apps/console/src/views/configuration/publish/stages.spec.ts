@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { stagesOf } from './stages.js';
+import { stagesOf } from './publish-form.js';
 
 describe('the stages of a gradual release', () => {
   it('are percentages that grow', () => {

@@ -1,3 +1,4 @@
+import type { HostList } from '@corral/platform/internal';
 import type { CallGraph } from '@corral/registry';
 import { type Answer, useAnswer } from '../api/use-answer.js';
 
@@ -5,3 +6,8 @@ const REFRESH_MS = 15_000;
 
 /** Which service calls which. */
 export const useCalls = (): Answer<CallGraph> => useAnswer('v1/registry/calls', { refreshMs: REFRESH_MS });
+
+const HOSTS_REFRESH_MS = 5_000;
+
+/** The hosts that have instances, or have lost some lately. */
+export const useHosts = (): Answer<HostList> => useAnswer('v1/overview/hosts', { refreshMs: HOSTS_REFRESH_MS });

@@ -1,3 +1,4 @@
+/** Puts counts, ids and places into words. */
 import type { EventSubject } from '@corral/platform/internal';
 import { path } from '../api/request.js';
 
@@ -27,3 +28,12 @@ export function placeOf({ kind, name }: EventSubject): string {
       return path`/data?path=${name}`;
   }
 }
+
+/** A number with its noun: `1 member`, `3 members`. */
+export const countOf = (count: number, noun: string, nouns = `${noun}s`): string =>
+  `${count.toLocaleString('en')} ${count === 1 ? noun : nouns}`;
+
+const UUID = /\b([0-9a-f]{8})-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/g;
+
+/** A text with its UUIDs cut to their first part, which tells them apart for people. */
+export const shortenIds = (text: string): string => text.replace(UUID, '$1');
