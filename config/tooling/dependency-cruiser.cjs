@@ -116,6 +116,13 @@ module.exports = {
       to: { path: '^libs/[^/]+/(consul|mesh|xds)/' },
     },
     {
+      name: 'replication-is-behind-an-interface',
+      comment: 'A stateless group must be readable without the steps of databases: use candidate/managed-database.ts.',
+      severity: 'error',
+      from: { path: '^libs/modules/failover/src/', pathNot: [testCode, '/src/(replication/|candidate/failover-group)'] },
+      to: { path: '^libs/modules/failover/src/replication/' },
+    },
+    {
       name: 'pure-means-pure',
       comment: 'A pure package imports pure packages: nothing of Node, nothing from npm.',
       severity: 'error',

@@ -13,6 +13,7 @@ import { encodeRecord } from '@corral/primitives';
 import { unlessAborted } from '@corral/timing';
 import { hostname } from 'node:os';
 import { ActiveConnection, type ConnectionOptions } from './active-connection.js';
+import { comparePositions } from './database/position.js';
 import { isEmptyBesideData, NEVER_PROMOTE } from './decision/eligibility.js';
 import { activeIn, type Reseed, STOPPING, type SwitchRequest, type Transition } from './decision/group-state.js';
 import type { HandBackPlan } from './decision/hand-back.js';
@@ -25,7 +26,6 @@ import { GroupView } from './group/group-view.js';
 import { endMaintenance, startMaintenance } from './group/maintenance.js';
 import { requestReseed, requestRestart } from './group/operator-requests.js';
 import { GROUP_LOCATION, type GroupLocation, layoutOf, rootOf } from './options.js';
-import { comparePositions } from './replication/position.js';
 
 export interface SwitchoverOptions extends CallOptions {
   /** The next active; the best healthy standby by default. */

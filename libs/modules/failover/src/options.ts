@@ -15,13 +15,13 @@ import {
   PROCESS_REFERENCE_OPTIONS,
   type ProcessCondition,
 } from '@corral/recipes/internal';
+import type { Lifecycle, ReplicationOptions } from './database/lifecycle.js';
+import type { ReplicaTraits } from './database/replica-state.js';
 import type { FailoverPolicy } from './decision/decide.js';
 import type { FlappingPolicy } from './decision/quarantine.js';
 import type { FenceHook } from './fencing/fences.js';
 import { Layout } from './group/layout.js';
 import type { HealthCheck } from './health/health-monitor.js';
-import type { Lifecycle, ReplicationOptions } from './replication/lifecycle.js';
-import type { ReplicaTraits } from './replication/replica-state.js';
 
 /** Where failover groups are. */
 export interface GroupLocation {

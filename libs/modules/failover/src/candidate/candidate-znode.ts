@@ -1,15 +1,15 @@
 import { NodeExistsError, NoNodeError, ServerError } from '@corral/client';
 import { encodeRecord, formatSessionId, Listeners } from '@corral/primitives';
 import { whyUnfit } from '@corral/recipes/internal';
+import type { ReplicaReport } from '../database/replica-state.js';
 import { NEVER_PROMOTE } from '../decision/eligibility.js';
 import { activeIn, STOPPING } from '../decision/group-state.js';
 import { NEW_GROUP } from '../decision/transitions.js';
+import { EVACUATED } from '../group/evacuated.js';
 import type { GroupZnode } from '../group/group-tree.js';
 import type { GroupView } from '../group/group-view.js';
 import type { CandidateData } from '../group/znode-data.js';
 import type { CandidateSettings } from '../options.js';
-import type { ReplicaReport } from '../replication/replica-state.js';
-import { EVACUATED } from '../group/evacuated.js';
 import type { CandidateSeat } from './group-access.js';
 
 const HEALTH_UNKNOWN = 'its health is not known yet';

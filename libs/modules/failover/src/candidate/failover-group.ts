@@ -1,10 +1,10 @@
 import { type CallOptions, type Client, ClientClosedError } from '@corral/client';
 import { checkClient, checkOptionNames, SIGNAL_OPTION } from '@corral/client/internal';
 import { onAbort, untilAborted } from '@corral/timing';
+import type { FailsafeRequest } from '../database/lifecycle.js';
 import type { GroupView } from '../group/group-view.js';
 import type { Layout } from '../group/layout.js';
 import { type CandidateOptions, type CandidateSettings, layoutOf, resolveCandidate } from '../options.js';
-import type { FailsafeRequest } from '../replication/lifecycle.js';
 import { ReplicaContext } from '../replication/replica-context.js';
 import { Replica } from '../replication/replica.js';
 import type { CandidateZnode } from './candidate-znode.js';

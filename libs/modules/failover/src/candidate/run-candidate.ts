@@ -5,7 +5,7 @@
  * so a candidate that has lost the grant cannot become active.
  *
  * `../group/group-view.ts` follows the znodes, `../decision/decide.ts` is the rule, and `term.ts` leads from the fencing to the handover.
- * For a database, `../replication/replica.ts` adds promotion and demotion, and the package's README argues why no write is lost.
+ * For a database, a `ManagedDatabase` adds promotion and demotion, and the package's README argues why no write is lost.
  */
 
 import { type Fence, FencedError, SessionExpiredError } from '@corral/client';
@@ -19,9 +19,9 @@ import { GroupView } from '../group/group-view.js';
 import type { Layout } from '../group/layout.js';
 import { monitorHealth } from '../health/health-monitor.js';
 import type { CandidateSettings } from '../options.js';
-import type { Replica } from '../replication/replica.js';
 import { CandidateZnode } from './candidate-znode.js';
 import type { GroupAccess } from './group-access.js';
+import type { ManagedDatabase } from './managed-database.js';
 import { type ActionEnd, type Candidacy, Term } from './term.js';
 
 /** An obstacle is logged only after this time, because every failover with positions passes through short waits that deserve no warning. */
@@ -45,7 +45,7 @@ export interface CandidateRun {
   /** Aborting this controller ends the run with its reason. The run also aborts it whenever it ends. */
   readonly stopping: AbortController;
   /** Only a candidate with a life cycle has a replica. */
-  readonly startReplica?: (view: GroupView, znode: CandidateZnode) => Replica | undefined;
+  readonly startReplica?: (view: GroupView, znode: CandidateZnode) => ManagedDatabase | undefined;
 }
 
 /** Takes part in a group, as `FailoverGroup.run` describes. */
@@ -61,7 +61,7 @@ export async function runCandidate<T>(
     }),
   ];
   let znode: CandidateZnode | undefined;
-  let replica: Replica | undefined;
+  let replica: ManagedDatabase | undefined;
   try {
     await view.refresh({ signal: stopping.signal });
     const { id, policy, wallClockMs } = settings;
@@ -218,7 +218,7 @@ async function takeTurn<T>(
 }
 
 /** The database is demoted after the action in a planned handover, and at once when the grant is lost. */
-function demotingAfter<T>(replica: Replica | undefined, grant: Grant, action: () => Promise<T> | T): Promise<T> | T {
+function demotingAfter<T>(replica: ManagedDatabase | undefined, grant: Grant, action: () => Promise<T> | T): Promise<T> | T {
   if (replica === undefined) return action();
   const stop = onAbort(grant.signal, () => {
     if (grant.signal.reason instanceof GrantLostError) replica.release(grant, false).catch(() => undefined);

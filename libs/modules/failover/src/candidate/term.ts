@@ -10,9 +10,9 @@ import type { GroupRecord, Handover, LastActive, TransitionCause } from '../deci
 import { activated, ended, NEW_GROUP, steppedDown } from '../decision/transitions.js';
 import type { GroupView } from '../group/group-view.js';
 import type { CandidateSettings } from '../options.js';
-import type { Replica } from '../replication/replica.js';
 import type { CandidateZnode } from './candidate-znode.js';
 import type { GroupAccess } from './group-access.js';
+import type { ManagedDatabase } from './managed-database.js';
 
 /** A check that passes only on the active has this long after a switchover or a fail-back to pass there, or to fail on the former active. */
 const TRIAL_MS = 60_000;
@@ -27,7 +27,7 @@ export interface Candidacy {
   readonly view: GroupView;
   readonly decisions: Decisions;
   readonly znode: CandidateZnode;
-  readonly replica: Replica | undefined;
+  readonly replica: ManagedDatabase | undefined;
   readonly settling: Settling;
 }
 

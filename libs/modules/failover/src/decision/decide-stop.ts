@@ -3,7 +3,7 @@
  * because that ends the primary's commits too. A watchdog has no rule of its own: it enforces the lease of a candidate that cannot.
  * The package's README says why each stop is needed.
  */
-import { NO_REPLICATION } from '../replication/replica-state.js';
+import { NO_REPLICATION } from '../database/replica-state.js';
 import type { FailoverPolicy } from './decide.js';
 import { activeIn, type CandidateReport, type GroupRecord, type GroupState } from './group-state.js';
 import { countSurvivingStandbys, whyFailoverWouldWait } from './rehearsal.js';

@@ -1,5 +1,5 @@
-import { comparePositions } from '../replication/position.js';
-import { reservationIn } from '../replication/replica-state.js';
+import { comparePositions } from '../database/position.js';
+import { reservationIn } from '../database/replica-state.js';
 import {
   answerOf,
   hasData,

@@ -2,8 +2,8 @@
  * These rules decide which candidates can be promoted without losing data. They depend on no local option, so every reader of the group
  * agrees.
  */
-import { comparePositions, furthest, lagBehind, type ReportedPosition } from '../replication/position.js';
-import { NO_REPLICATION, type ReplicaReport } from '../replication/replica-state.js';
+import { comparePositions, furthest, lagBehind, type ReportedPosition } from '../database/position.js';
+import { NO_REPLICATION, type ReplicaReport } from '../database/replica-state.js';
 import type { Candidate, CandidateReport, GroupRecord, GroupState } from './group-state.js';
 
 export const NEVER_PROMOTE = 'it is set to never be promoted';

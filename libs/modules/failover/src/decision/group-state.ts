@@ -1,7 +1,7 @@
 /** The state on which the decision rests. All of it can be read from the ensemble. */
 import type { ProcessReference } from '@corral/recipes';
-import type { ReportedPosition } from '../replication/position.js';
-import type { ReplicaReport, ReplicaState, ReplicationRecord } from '../replication/replica-state.js';
+import type { ReportedPosition } from '../database/position.js';
+import type { ReplicaReport, ReplicaState, ReplicationRecord } from '../database/replica-state.js';
 
 /** The problem of a candidate whose action has been told to end, and is still running. */
 export const STOPPING = 'it is stopping';

@@ -1,6 +1,6 @@
 /** States of a group of databases, for the specs of the decision. The last active is `a`, with the token 5, on timeline 1. */
-import type { ReportedPosition } from '../replication/position.js';
-import type { ReplicaReport, ReplicationRecord } from '../replication/replica-state.js';
+import type { ReportedPosition } from '../database/position.js';
+import type { ReplicaReport, ReplicationRecord } from '../database/replica-state.js';
 import type { CandidateReport, GroupRecord, GroupState } from './group-state.js';
 
 export const at = (offset: number, timeline = 1): ReportedPosition => ({ timeline, offset: String(offset) });

@@ -1,8 +1,8 @@
 /** Checks the state in which an operator has left the databases after maintenance, and decides how the group continues. */
-import { comparePositions, furthest, type ReportedPosition } from '../replication/position.js';
-import { NO_REPLICATION, type ReplicationRecord, withKnownMembers } from '../replication/replica-state.js';
-import { rivalOfSuccessor } from '../replication/rival.js';
+import { comparePositions, furthest, type ReportedPosition } from '../database/position.js';
+import { NO_REPLICATION, type ReplicationRecord, withKnownMembers } from '../database/replica-state.js';
 import type { CandidateReport, GroupRecord, GroupState } from './group-state.js';
+import { rivalOfSuccessor } from './rival.js';
 import { activated } from './transitions.js';
 
 /** What a group does when its maintenance ends. */

@@ -1,6 +1,5 @@
 import { isFit } from '@corral/recipes/internal';
-import { NO_REPLICATION, type ReplicationRecord } from '../replication/replica-state.js';
-import { whyCommitsAreHeld } from '../replication/rival.js';
+import { NO_REPLICATION, type ReplicationRecord } from '../database/replica-state.js';
 import { maintenanceReason } from './decide.js';
 import { whyNotReady } from './eligibility.js';
 import {
@@ -13,6 +12,7 @@ import {
   STOPPING,
 } from './group-state.js';
 import { countSurvivingStandbys, whyFailoverWouldWait } from './rehearsal.js';
+import { whyCommitsAreHeld } from './rival.js';
 
 /** Whether the group would survive the loss of its active right now. */
 export interface Readiness {

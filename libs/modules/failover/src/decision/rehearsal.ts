@@ -1,6 +1,6 @@
 /** Runs the real decision on the reports that the standbys would give if the active were lost now. */
-import { furthest, type ReportedPosition } from '../replication/position.js';
-import { NO_REPLICATION, type ReplicaReport } from '../replication/replica-state.js';
+import { furthest, type ReportedPosition } from '../database/position.js';
+import { NO_REPLICATION, type ReplicaReport } from '../database/replica-state.js';
 import { decide, type FailoverPolicy } from './decide.js';
 import { activeIn, type CandidateReport, type GroupRecord, type GroupState } from './group-state.js';
 

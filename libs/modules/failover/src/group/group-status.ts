@@ -1,6 +1,7 @@
 import { type CallOptions, type Client, ClientClosedError } from '@corral/client';
 import { AsyncQueue } from '@corral/client/internal';
 import { onAbort } from '@corral/timing';
+import { type ReplicationRecord, reservationIn } from '../database/replica-state.js';
 import { lagOf, whyNotReady, whyUnsafe } from '../decision/eligibility.js';
 import {
   activeIn,
@@ -17,7 +18,6 @@ import { routeInMaintenance } from '../decision/maintenance-route.js';
 import { type Readiness, readinessOf } from '../decision/readiness.js';
 import { afterLoss } from '../decision/rehearsal.js';
 import { NEW_GROUP } from '../decision/transitions.js';
-import { type ReplicationRecord, reservationIn } from '../replication/replica-state.js';
 import { GroupView } from './group-view.js';
 import type { Layout } from './layout.js';
 

@@ -2,12 +2,12 @@
 import { type Client, NodeExistsError } from '@corral/client';
 import { undefinedIfMissing } from '@corral/client/internal';
 import { encodeRecord } from '@corral/primitives';
+import { reservationIn } from '../database/replica-state.js';
 import { activePositionIn, answerOf } from '../decision/eligibility.js';
 import { activeIn, type GroupRecord, type GroupState } from '../decision/group-state.js';
-import { handedBack, type HandBackPlan, planHandBack } from '../decision/hand-back.js';
+import { type HandBackPlan, handedBack, planHandBack } from '../decision/hand-back.js';
 import { NEW_GROUP } from '../decision/transitions.js';
 import { MaintenanceRejectedError } from '../errors.js';
-import { reservationIn } from '../replication/replica-state.js';
 import type { GroupView } from './group-view.js';
 import type { Layout } from './layout.js';
 

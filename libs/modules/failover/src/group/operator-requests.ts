@@ -1,9 +1,9 @@
 /** An operator's requests to restart a database or to build it anew. */
 import { type Client, NodeExistsError } from '@corral/client';
 import { unlessAborted } from '@corral/timing';
+import { comparePositions, type ReportedPosition } from '../database/position.js';
 import { activeIn, type CandidateReport, type GroupState, type Reseed } from '../decision/group-state.js';
 import { ReseedRejectedError, RestartFailedError } from '../errors.js';
-import { comparePositions, type ReportedPosition } from '../replication/position.js';
 import { whyCommitsNeed } from './commit-needs.js';
 import { deleteOwn } from './delete-own.js';
 import { statusOf } from './group-status.js';

@@ -1,5 +1,7 @@
 /** These functions parse the JSON in the znodes of a group. They return `undefined` for data that cannot be read. */
 import { decodeRecord } from '@corral/primitives';
+import { isPosition } from '../database/position.js';
+import type { ReplicationRecord, Reservation, Rival } from '../database/replica-state.js';
 import { NEVER_PROMOTE } from '../decision/eligibility.js';
 import type {
   Candidate,
@@ -10,8 +12,6 @@ import type {
   StandbyRequest,
   SwitchRequest,
 } from '../decision/group-state.js';
-import { isPosition } from '../replication/position.js';
-import type { ReplicationRecord, Reservation, Rival } from '../replication/replica-state.js';
 import type { GroupZnode } from './group-tree.js';
 
 /** What a candidate says about itself. */

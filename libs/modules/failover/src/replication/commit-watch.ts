@@ -1,7 +1,7 @@
+import type { Condition, Inspection, Waiting } from '../database/lifecycle.js';
+import { furthest } from '../database/position.js';
 import type { PrimaryTrouble } from '../decision/decide-stop.js';
 import { countSurvivingStandbys } from '../decision/rehearsal.js';
-import type { Condition, Inspection, Waiting } from './lifecycle.js';
-import { furthest } from './position.js';
 import type { ReplicaContext } from './replica-context.js';
 
 /**

@@ -1,5 +1,5 @@
 import { encodeRecord } from '@corral/primitives';
-import type { Reservation } from './replica-state.js';
+import type { Reservation } from '../database/replica-state.js';
 
 /** The reservation that a dead process would have made. Its duration is that process's session timeout, which outlasts its lease. */
 export interface CrashNote extends Required<Reservation> {

@@ -4,11 +4,11 @@
  */
 import { undefinedIfMissing } from '@corral/client/internal';
 import { decodeRecord } from '@corral/primitives';
+import { isPosition } from '../database/position.js';
+import { reservationIn } from '../database/replica-state.js';
 import type { CrashNote } from './crash-note.js';
-import { isPosition } from './position.js';
 import { whyNoReservation } from './reclaim.js';
 import type { ReplicaContext } from './replica-context.js';
-import { reservationIn } from './replica-state.js';
 
 export function readCrashNote({ lifecycle }: ReplicaContext): CrashNote | undefined {
   const note = decodeRecord<CrashNote>(lifecycle.readCrashNote?.() ?? '');

@@ -1,7 +1,7 @@
+import { reservationIn } from '../database/replica-state.js';
 import { answerOf } from '../decision/eligibility.js';
 import type { GroupRecord } from '../decision/group-state.js';
 import type { ReplicaContext } from './replica-context.js';
-import { reservationIn } from './replica-state.js';
 
 /**
  * Keeps a standby replicating although the group has no active, because detaching would end the commits of a primary that still runs.

@@ -2,9 +2,9 @@
  * These rules decide whether a copy of the data belongs to the group's history. Timeline numbers alone cannot tell, because every promotion
  * of a standby, even one by hand, takes the next number.
  */
-import type { Lineage, TimelineMark } from './lineage.js';
-import { comparePositions, type Position, reported, type ReportedPosition } from './position.js';
-import type { ReplicationRecord } from './replica-state.js';
+import type { Lineage, TimelineMark } from '../database/lineage.js';
+import { comparePositions, type Position, reported, type ReportedPosition } from '../database/position.js';
+import type { ReplicationRecord } from '../database/replica-state.js';
 
 /** How many timelines a record remembers. */
 export const TIMELINES_MAX = 100;

@@ -1,20 +1,25 @@
 import type { Fence } from '@corral/client';
+import type { Standbys } from '../database/lifecycle.js';
+import { comparePositions, reported, type ReportedPosition } from '../database/position.js';
+import {
+  type Membership,
+  type ReplicationRecord,
+  type Rival,
+  standbysOf,
+  withKnownMembers,
+} from '../database/replica-state.js';
 import type { Candidate, GroupRecord } from '../decision/group-state.js';
-import type { Standbys } from './lifecycle.js';
+import { COMMITS_HELD, rivalWithout, whyCommitsAreHeld } from '../decision/rival.js';
 import {
   haveReached,
   isAttached,
   isSameMembership,
   memberOf,
   type Primary,
-  standbysOf,
   wantedMembership,
   widened,
 } from './membership.js';
-import { comparePositions, reported, type ReportedPosition } from './position.js';
 import type { ReplicaContext } from './replica-context.js';
-import { type Membership, type ReplicationRecord, type Rival, withKnownMembers } from './replica-state.js';
-import { COMMITS_HELD, rivalWithout, whyCommitsAreHeld } from './rival.js';
 
 /**
  * Admits and drops the standbys of a primary. A standby is recorded before the database may count it. It leaves the record only after the database has

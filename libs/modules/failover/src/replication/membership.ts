@@ -1,8 +1,8 @@
 /** The record may always name more members and fewer acknowledgements than the database uses, and never the opposite. */
+import type { Standbys } from '../database/lifecycle.js';
+import { comparePositions, type ReportedPosition } from '../database/position.js';
+import { type Member, type Membership, type ReplicaState, standbysOf } from '../database/replica-state.js';
 import type { Candidate } from '../decision/group-state.js';
-import type { Standbys } from './lifecycle.js';
-import { comparePositions, type ReportedPosition } from './position.js';
-import type { Member, Membership, ReplicaState } from './replica-state.js';
 
 export const memberOf = (id: string, { acknowledges, failsafeAddress }: Omit<ReplicaState, 'role'>): Member => ({
   id,
@@ -19,11 +19,6 @@ export function widened(recorded: Membership, wanted: Membership): Membership {
   }
   const counts = [wanted, ...(recorded.members.length > 0 ? [recorded] : [])].map((each) => each.synchronousCount);
   return { synchronousCount: Math.min(...counts), members: [...members.values()].sort(byId) };
-}
-
-export function standbysOf({ members, synchronousCount }: Membership, activeId: string): Standbys {
-  const acknowledging = members.filter(({ acknowledges, id }) => acknowledges && id !== activeId).map(({ id }) => id);
-  return { synchronousCount, acknowledging };
 }
 
 export interface Primary {

@@ -1,9 +1,9 @@
+import { comparePositions } from '../database/position.js';
+import { NO_REPLICATION, type ReplicaReport, withKnownMembers } from '../database/replica-state.js';
 import { answerOf } from '../decision/eligibility.js';
 import type { GroupRecord, GroupState } from '../decision/group-state.js';
+import { rivalAtPromotion } from '../decision/rival.js';
 import { withBegun } from './history.js';
-import { comparePositions } from './position.js';
-import { NO_REPLICATION, type ReplicaReport, withKnownMembers } from './replica-state.js';
-import { rivalAtPromotion } from './rival.js';
 import type { PromotionPlan } from './tenure.js';
 
 export interface Successor {

@@ -1,10 +1,10 @@
 /** This file has both sides of a reservation: one process leaves its primary running, and the next process adopts it. */
 import type { Fence } from '@corral/client';
+import { comparePositions, reported, type ReportedPosition } from '../database/position.js';
+import { NO_REPLICATION, type Reservation, reservationIn } from '../database/replica-state.js';
 import type { GroupRecord, GroupState } from '../decision/group-state.js';
 import type { Successor } from './plan-promotion.js';
-import { comparePositions, reported, type ReportedPosition } from './position.js';
 import type { ReplicaContext } from './replica-context.js';
-import { NO_REPLICATION, type Reservation, reservationIn } from './replica-state.js';
 
 /** The next process has this many session timeouts to adopt the primary. */
 const RESTART_TIMEOUTS = 3;

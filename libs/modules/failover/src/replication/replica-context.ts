@@ -2,12 +2,17 @@ import type { Client } from '@corral/client';
 import { describeError } from '@corral/primitives';
 import { pause, withDeadline } from '@corral/timing';
 import type { CandidateZnode } from '../candidate/candidate-znode.js';
+import type { Condition, Inspection, Lifecycle, Peer } from '../database/lifecycle.js';
+import {
+  NO_REPLICATION,
+  type ReplicaReport,
+  type ReplicationRecord,
+  type ReplicaTraits,
+} from '../database/replica-state.js';
 import { decideStop, type PrimaryTrouble, type StopDecision } from '../decision/decide-stop.js';
 import { activeIn } from '../decision/group-state.js';
 import type { GroupView } from '../group/group-view.js';
 import type { CandidateSettings, ReplicationSettings } from '../options.js';
-import type { Condition, Inspection, Lifecycle, Peer } from './lifecycle.js';
-import { NO_REPLICATION, type ReplicaReport, type ReplicationRecord, type ReplicaTraits } from './replica-state.js';
 
 export type ReplicaProgress = Omit<ReplicaReport, keyof ReplicaTraits>;
 

@@ -3,12 +3,20 @@ import { TestEnsemble } from '@corral/client/testing';
 import { ELECTIONS_UNSEEN_MAX, silentLogger, zxidOf } from '@corral/primitives';
 import { pause } from '@corral/timing';
 import { FailoverGroup } from '../candidate/failover-group.js';
+import type {
+  Condition,
+  Failsafe,
+  LeaseTerms,
+  Lifecycle,
+  ReplicationOptions,
+  Standbys,
+  Waiting,
+} from '../database/lifecycle.js';
+import type { TimelineMark } from '../database/lineage.js';
+import type { Position } from '../database/position.js';
 import { Failover } from '../failover.js';
 import type { GroupStatus } from '../group/group-status.js';
 import type { CandidateOptions } from '../options.js';
-import type { Condition, Failsafe, LeaseTerms, Lifecycle, ReplicationOptions, Standbys, Waiting } from './lifecycle.js';
-import type { TimelineMark } from './lineage.js';
-import type { Position } from './position.js';
 
 export const GROUP = 'orders-db';
 export const SESSION_TIMEOUT_MS = 2000;

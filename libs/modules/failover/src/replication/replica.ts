@@ -2,15 +2,16 @@ import { ConnectionLossError, SessionExpiredError } from '@corral/client';
 import { describeError } from '@corral/primitives';
 import { type Grant, GrantLostError } from '@corral/recipes';
 import { onAbort } from '@corral/timing';
+import type { ManagedDatabase } from '../candidate/managed-database.js';
+import type { FailsafeRequest } from '../database/lifecycle.js';
+import { comparePositions, type ReportedPosition } from '../database/position.js';
+import { NO_REPLICATION, type ReplicationRecord } from '../database/replica-state.js';
 import type { GroupRecord } from '../decision/group-state.js';
 import type { CrashNote } from './crash-note.js';
 import { readCrashNote, takeOverFromCrash } from './crash-takeover.js';
-import type { FailsafeRequest } from './lifecycle.js';
 import { planPromotion } from './plan-promotion.js';
-import { comparePositions, type ReportedPosition } from './position.js';
 import { ownReservation, reserve } from './reclaim.js';
 import type { ReplicaContext } from './replica-context.js';
-import { NO_REPLICATION, type ReplicationRecord } from './replica-state.js';
 import { Standby } from './standby.js';
 import { type PromotionPlan, SAFETY_MARGIN, type SessionProof, StalledError, Tenure } from './tenure.js';
 
@@ -22,7 +23,7 @@ const NOT_READY_MS = 50;
 const CRASH_POLL_MS = 200;
 
 /** Manages the database of a candidate with a life cycle. The database is a standby, except during a `Tenure`, when it is the primary. */
-export class Replica {
+export class Replica implements ManagedDatabase {
   readonly #context: ReplicaContext;
   readonly #standby: Standby;
   readonly #stopping: AbortSignal;
@@ -36,7 +37,6 @@ export class Replica {
   #leaving: { readonly demoteAtMs?: number } | undefined;
   /** While this is set, the database is left alone, because it may be a primary for which the group is about to be reserved. */
   #crashNote: CrashNote | undefined;
-  /** The holder of the grant sets this callback to learn that the primary has failed. */
   onFailure: (() => void) | undefined;
 
   constructor(context: ReplicaContext, stopping: AbortSignal) {
@@ -75,7 +75,6 @@ export class Replica {
     return this.#tenure?.isServing === true || this.#standby.isSeenAsPrimary;
   }
 
-  /** Whether the end of the grant leaves the database running as the primary, so that the group must not record a handover. */
   get isLettingGo(): boolean {
     return this.#leaving?.demoteAtMs !== undefined || this.#context.isInMaintenance;
   }
@@ -104,7 +103,6 @@ export class Replica {
     return this.#standby.isReplicating;
   }
 
-  /** Set once the last tenure has ended with a demotion. */
   get demoted(): ReplicationRecord['demoted'] {
     return this.#demoted;
   }
@@ -130,10 +128,6 @@ export class Replica {
     this.#tenure?.renew(this.#proof);
   }
 
-  /**
-   * Takes the next step towards making the database the primary. Once it is the primary, the method resolves with the replication record to
-   * announce. Otherwise the caller decides again.
-   */
   async prepare(grant: Grant, record: GroupRecord): Promise<ReplicationRecord | 'again' | 'failed'> {
     const context = this.#context;
     const recorded = record.replication ?? NO_REPLICATION;
@@ -213,10 +207,6 @@ export class Replica {
     this.#standby.isSeenAsPrimary = false;
   }
 
-  /**
-   * Whether the target of a switchover has everything that the primary had at the first call for that target. A call without an `id` ends
-   * the wait.
-   */
   hasCaughtUp(id: string | undefined): boolean {
     if (id === undefined) this.#catchUp = undefined;
     else if (this.#catchUp?.id !== id) this.#catchUp = { id, position: this.#tenure?.position };
@@ -225,7 +215,6 @@ export class Replica {
     return report.role === 'standby' && comparePositions(report.position, this.#catchUp?.position) >= 0;
   }
 
-  /** Demotes the database at the end of a grant, unless it outlasts a lost session or is to be left running. @throws what `demote` throws */
   async release({ signal }: Grant, isGraceful: boolean): Promise<void> {
     const tenure = this.#tenure;
     const isSessionLost = signal.reason instanceof GrantLostError && signal.reason.reason === 'session-ended';

@@ -1,6 +1,6 @@
 import { describeError } from '@corral/primitives';
+import type { Upstream } from '../database/lifecycle.js';
 import { activeIn, type Reseed, type StandbyRequest } from '../decision/group-state.js';
-import type { Upstream } from './lifecycle.js';
 import type { ReplicaContext } from './replica-context.js';
 
 /** Replaces a standby's data at an operator's request, and reports the progress. It is tried once, so that no request destroys data long after it was made. */

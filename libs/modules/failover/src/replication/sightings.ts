@@ -1,5 +1,5 @@
-import type { Observation } from './lifecycle.js';
-import { comparePositions, reported, type ReportedPosition } from './position.js';
+import type { Observation } from '../database/lifecycle.js';
+import { comparePositions, reported, type ReportedPosition } from '../database/position.js';
 
 /**
  * What a candidate has seen of its database during one maintenance. It reveals that a primary was put back to an older copy of itself and runs on the

@@ -5,19 +5,7 @@
  * enough standbys has not been replaced, and one that has been replaced acknowledges nothing, whatever its lease says. The lease only limits how long
  * such a primary serves stale reads.
  */
-import type { Inspection } from './lifecycle.js';
-import type { Membership } from './replica-state.js';
-
-/**
- * Returns how many standbys must answer. The silent ones must also be too few to form a primary with standbys of its own, so that not even
- * a forced failover behind a partition yields a second primary that commits. A primary that may continue alone needs no standby, so in that
- * case none may be silent.
- */
-export function countRequiredReplies({ members, synchronousCount }: Membership, continuesAlone: boolean): number {
-  if (synchronousCount === 0) return Infinity;
-  const standbyCount = members.filter(({ acknowledges }) => acknowledges).length - 1;
-  return Math.max(synchronousCount, standbyCount - (continuesAlone ? 0 : synchronousCount));
-}
+import type { Inspection } from '../database/lifecycle.js';
 
 /** Remembers when each standby was last known to be attached to the primary. */
 export class StandbyReplies {

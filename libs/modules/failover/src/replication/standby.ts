@@ -1,17 +1,17 @@
 import { describeError, ELECTIONS_UNSEEN_MAX, epochOf, type Zxid } from '@corral/primitives';
 import { keepTrying, type RetryPolicy } from '@corral/timing';
+import type { Condition, FailsafeRequest, Holdings, Inspection, Upstream } from '../database/lifecycle.js';
+import { reported, type ReportedPosition } from '../database/position.js';
+import type { ReplicaReport, ReplicaRole } from '../database/replica-state.js';
 import { activeIn, type GroupRecord } from '../decision/group-state.js';
 import { primaryInMaintenance, promotedByHand } from '../decision/maintenance-route.js';
 import { Stalls, whyStalled } from './commit-watch.js';
 import { readCrashNote } from './crash-takeover.js';
 import { DetachDelay } from './detach-delay.js';
 import { claimOf, standingOf } from './history.js';
-import type { Condition, FailsafeRequest, Holdings, Inspection, Upstream } from './lifecycle.js';
 import type { Successor } from './plan-promotion.js';
-import { reported, type ReportedPosition } from './position.js';
 import { findReservedPrimary, ownReservation } from './reclaim.js';
 import { type ReplicaContext, REPORT_INTERVAL_MS, UnresponsiveError } from './replica-context.js';
-import type { ReplicaReport, ReplicaRole } from './replica-state.js';
 import { RequestInbox, reseed, restart } from './reseed.js';
 import { watchDatabase } from './watch.js';
 

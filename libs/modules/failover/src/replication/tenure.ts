@@ -1,19 +1,19 @@
 import type { Fence, SessionId } from '@corral/client';
 import { describeError } from '@corral/primitives';
 import { keepTrying, linkSignals, onAbort, type RetryPolicy, withDeadline } from '@corral/timing';
+import type { Condition, Inspection, LeaseTerms, Promotion } from '../database/lifecycle.js';
+import { comparePositions, reported, type ReportedPosition } from '../database/position.js';
+import { countRequiredReplies, type ReplicationRecord, reservationIn, standbysOf } from '../database/replica-state.js';
 import type { PrimaryTrouble } from '../decision/decide-stop.js';
+import { COMMITS_HELD } from '../decision/rival.js';
 import { CommitWatch } from './commit-watch.js';
 import { type CrashNote, encodeCrashNote } from './crash-note.js';
 import { TIMELINES_MAX } from './history.js';
 import { Lease } from './lease.js';
-import type { Condition, Inspection, LeaseTerms, Promotion } from './lifecycle.js';
 import { MemberKeeper } from './member-keeper.js';
-import { memberOf, standbysOf, widened } from './membership.js';
-import { comparePositions, reported, type ReportedPosition } from './position.js';
+import { memberOf, widened } from './membership.js';
 import { type ReplicaContext, REPORT_INTERVAL_MS, UnresponsiveError } from './replica-context.js';
-import { type ReplicationRecord, reservationIn } from './replica-state.js';
-import { COMMITS_HELD } from './rival.js';
-import { countRequiredReplies, StandbyReplies } from './standby-lease.js';
+import { StandbyReplies } from './standby-lease.js';
 
 /** This part of a lease is left for the demotion itself, and for clocks that run at different rates. */
 export const SAFETY_MARGIN = 0.1;

@@ -1,11 +1,11 @@
 import { NoNodeError } from '@corral/client';
 import { undefinedIfMissing } from '@corral/client/internal';
 import { decodeRecord, describeError, encodeRecord } from '@corral/primitives';
+import type { Observation } from '../database/lifecycle.js';
+import { isPosition, reported } from '../database/position.js';
+import type { ReplicaRole } from '../database/replica-state.js';
 import { TIMELINES_MAX } from './history.js';
-import type { Observation } from './lifecycle.js';
-import { isPosition, reported } from './position.js';
 import { type ReplicaContext, type ReplicaProgress, REPORT_INTERVAL_MS } from './replica-context.js';
-import type { ReplicaRole } from './replica-state.js';
 import { type Sightings, withObservation } from './sightings.js';
 
 const PROBLEMS: Partial<Record<Observation['state'], string>> = {

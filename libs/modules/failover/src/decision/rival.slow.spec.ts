@@ -1,7 +1,7 @@
 /** A forced failover skips the standbys' answers, so the former primary may go on committing with a standby that has not answered. */
 import { expect, it } from '@jest/globals';
 import type { CandidateOptions } from '../options.js';
-import { GROUP, ReplicaStage, SESSION_TIMEOUT_MS, type StageOptions } from './replica-stage.fake.js';
+import { GROUP, ReplicaStage, SESSION_TIMEOUT_MS, type StageOptions } from '../replication/replica-stage.fake.js';
 
 const OPTIONS: StageOptions = {
   replication: { synchronousCount: 1 },

@@ -2,12 +2,16 @@
  * A synchronous primary keeps committing without the ensemble until its standbys have detached. A forced failover does not wait for that, and the
  * former primary cannot learn of it. So the successor acknowledges nothing for as long as the former primary may still do so.
  */
-import { answerOf } from '../decision/eligibility.js';
-import type { CandidateReport, GroupRecord } from '../decision/group-state.js';
-import type { Standbys } from './lifecycle.js';
-import { standbysOf } from './membership.js';
-import { NO_REPLICATION, reservationIn, type Rival } from './replica-state.js';
-import { countRequiredReplies } from './standby-lease.js';
+import type { Standbys } from '../database/lifecycle.js';
+import {
+  countRequiredReplies,
+  NO_REPLICATION,
+  reservationIn,
+  type Rival,
+  standbysOf,
+} from '../database/replica-state.js';
+import { answerOf } from './eligibility.js';
+import type { CandidateReport, GroupRecord } from './group-state.js';
 
 /** The standbys of a primary that has a rival. Every commit waits, because no standby may acknowledge it. */
 export const COMMITS_HELD: Standbys = { synchronousCount: 1, acknowledging: [] };

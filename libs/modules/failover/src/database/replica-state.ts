@@ -1,4 +1,4 @@
-import type { Condition, Observation } from './lifecycle.js';
+import type { Condition, Observation, Standbys } from './lifecycle.js';
 import type { TimelineMark } from './lineage.js';
 import type { ReportedPosition } from './position.js';
 
@@ -187,3 +187,19 @@ export const withKnownMembers = (record: ReplicationRecord, ids: readonly string
   ...record,
   known: [...(record.known ?? []).filter((id) => !ids.includes(id)), ...ids].slice(-KNOWN_MAX),
 });
+
+export function standbysOf({ members, synchronousCount }: Membership, activeId: string): Standbys {
+  const acknowledging = members.filter(({ acknowledges, id }) => acknowledges && id !== activeId).map(({ id }) => id);
+  return { synchronousCount, acknowledging };
+}
+
+/**
+ * Returns how many standbys must answer. The silent ones must also be too few to form a primary with standbys of its own, so that not even
+ * a forced failover behind a partition yields a second primary that commits. A primary that may continue alone needs no standby, so in that
+ * case none may be silent.
+ */
+export function countRequiredReplies({ members, synchronousCount }: Membership, continuesAlone: boolean): number {
+  if (synchronousCount === 0) return Infinity;
+  const standbyCount = members.filter(({ acknowledges }) => acknowledges).length - 1;
+  return Math.max(synchronousCount, standbyCount - (continuesAlone ? 0 : synchronousCount));
+}
