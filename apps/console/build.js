@@ -10,6 +10,8 @@ const BUILT_FROM = join(CACHE, 'console.sha256');
 
 /** What goes into the bundle, and how it is made. */
 const INPUTS = ['index.html', 'package.json', 'public', 'src', 'vite.config.js'];
+/** The files behind `@corral/serving/rules`. */
+const RULES = ['rules', 'access/access', 'instance-state'].map((name) => `../../libs/api/serving/src/${name}.ts`);
 
 function digestOfInputs() {
   const hash = createHash('sha256');
@@ -23,6 +25,7 @@ function digestOfInputs() {
           .sort();
     files.forEach(add);
   }
+  RULES.forEach(add);
   return hash.digest('hex');
 }
 

@@ -14,7 +14,7 @@
  * @property {string[]} [peerNpm] Those of them that the user's program imports too, so that it must have the only copy.
  * @property {string[]} [bundled] Packages from npm that the build puts into static files for browsers. Users do not install them.
  * @property {boolean} [testing]  Whether there is an entry point `testing/index.ts` (`@corral/x/testing`) for fixtures and contract suites.
- * @property {string[]} [preloads] Further entry points, `src/NAME.ts`, that a program imports for their effect.
+ * @property {string[]} [entries] Further entry points, `src/NAME.ts`, such as those that a program imports for their effect.
  * @property {boolean} [private]  Whether the package stays out of the registry of npm.
  * @property {boolean} [internal] Whether there is an entry point `src/internal.ts` (`@corral/x/internal`) for Corral's own packages.
  */
@@ -134,6 +134,7 @@ const layers = {
     mayImport: ["primitives","timing","model","client","recipes","presence","registry","live-config","failover","probes","api"],
     npm: [],
     testing: true,
+    entries: ["rules"],
   },
   consul: {
     floor: "app",
@@ -167,7 +168,7 @@ const layers = {
       'platform-client',
       'api', 'timing'],
     npm: ['@standard-schema/spec'],
-    preloads: ['env', 'restart'],
+    entries: ['env', 'restart'],
     testing: true,
     internal: true,
   },
@@ -209,7 +210,7 @@ const layers = {
       'rxjs',
     ],
     optionalNpm: ['@nestjs/microservices'],
-    preloads: ['env', 'restart'],
+    entries: ['env', 'restart'],
     testing: true,
     internal: true,
   },
@@ -231,8 +232,8 @@ const layers = {
   console: {
     floor: 'app',
     home: 'apps/console',
-    // These packages are imported only for their types.
-    mayImport: ['registry', 'live-config', 'failover', 'sharding'],
+    // Only the types of these packages are imported, and the entry point `rules` of serving.
+    mayImport: ['registry', 'live-config', 'failover', 'sharding', 'serving'],
     typesOf: ['platform'],
     npm: [],
     bundled: [
@@ -385,7 +386,7 @@ const entryPoints = Object.fromEntries(
   Object.entries(layers).flatMap(([name, layer]) => [
     [`@corral/${name}`, `${layer.home}/src/index.ts`],
     ...(layer.internal ? [[`@corral/${name}/internal`, `${layer.home}/src/internal.ts`]] : []),
-    ...(layer.preloads ?? []).map((entry) => [`@corral/${name}/${entry}`, `${layer.home}/src/${entry}.ts`]),
+    ...(layer.entries ?? []).map((entry) => [`@corral/${name}/${entry}`, `${layer.home}/src/${entry}.ts`]),
     ...(layer.testing ? [[`@corral/${name}/testing`, `${layer.home}/testing/index.ts`]] : []),
   ]),
 );

@@ -24,8 +24,9 @@ export type {
   TrafficFigures,
 } from '@corral/api';
 export type { Grant, Role } from '@corral/serving';
+export type { InstanceState } from '@corral/serving/rules';
 export type { MeshStatus, ProxyStatus, ServicePolicy } from '@corral/xds';
 export type * from './features/admin/responses.js';
 export type { IdentityStatus } from './features/identity/identity.service.js';
-export type { InstanceEvent, InstanceEvents, InstanceState } from './features/registry/history/service-history.js';
+export type { InstanceEvent, InstanceEvents } from './features/registry/history/service-history.js';
 export type * from './features/tokens/responses.js';

@@ -110,7 +110,7 @@ describe.each(packages)('package %s', (name, layer) => {
     const expected = ['.', ...(layer.internal ? ['./internal'] : []), ...(layer.testing ? ['./testing'] : [])];
     expect(Object.keys(manifest.exports)).toEqual([
       ...expected,
-      ...(layer.preloads ?? []).map((entry) => `./${entry}`),
+      ...(layer.entries ?? []).map((entry) => `./${entry}`),
     ]);
     expect(existsSync(inRoot(`${layer.home}/src/index.ts`))).toBe(true);
     expect(existsSync(inRoot(`${layer.home}/src/internal.ts`))).toBe(layer.internal === true);

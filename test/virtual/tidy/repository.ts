@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 
 /** One row of config/tooling/layers.cjs. */
 export interface Layer {
-  readonly preloads?: readonly string[];
+  readonly entries?: readonly string[];
   readonly floor: 'pure' | 'bytes' | 'io' | 'shell' | 'client' | 'module' | 'nest' | 'app';
   readonly home: string;
   readonly mayImport: readonly string[];

@@ -1,6 +1,6 @@
 import { BadVersionError, type Client, NoAuthError, NoNodeError, type Stat } from '@corral/client';
 import type { AclPolicy } from '@corral/client/internal';
-import { type Acl, childPath, formatAcl, parentPath } from '@corral/model';
+import { type Acl, childPath, formatAcl, maskDigests, parentPath } from '@corral/model';
 
 /** Znodes whose ACL differs from that of the policy in the same way. */
 export interface AclChange {
@@ -70,12 +70,7 @@ async function childrenOf(client: Client, path: string, { numChildren }: Stat): 
 /** Clients that may not change an ACL see its digests without the hashes; the users' names are compared then. */
 function isSame(one: readonly Acl[], other: readonly Acl[]): boolean {
   const isMasked = one.some(({ id, scheme }) => scheme === 'digest' && id.endsWith(':x'));
-  return isMasked ? textOf(withoutHashes(one)) === textOf(withoutHashes(other)) : textOf(one) === textOf(other);
-}
-
-/** The ACL as ZooKeeper shows it to clients that may not change it. */
-export function withoutHashes(acl: readonly Acl[]): readonly Acl[] {
-  return acl.map((entry) => (entry.scheme === 'digest' ? { ...entry, id: entry.id.replace(/:.*/u, ':x') } : entry));
+  return isMasked ? textOf(maskDigests(one)) === textOf(maskDigests(other)) : textOf(one) === textOf(other);
 }
 
 const textOf = (acl: readonly Acl[]): string => acl.map(formatAcl).sort().join(' ');

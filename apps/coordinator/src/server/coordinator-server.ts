@@ -1,6 +1,6 @@
 import { DEFAULT_MEMBER_OPTIONS, type MemberOptions, type StatusSource } from '@corral/member';
 import { answerFourLetterWord, type ServerFacts, type TlsCredentials } from '@corral/net';
-import type { Audit, Logger } from '@corral/primitives';
+import { type Audit, hostNameIn, type Logger, reachableAddresses } from '@corral/primitives';
 import type { LineLogger } from '@corral/server-kit';
 import { Quarantine, TreeFileDamagedError } from '@corral/storage';
 import { hostname, networkInterfaces } from 'node:os';
@@ -282,7 +282,7 @@ function memberOptionsOf(config: CoordinatorConfig): MemberOptions {
     sessionTimeoutMsMax: config.sessionTimeoutMsMax,
     ttlEnabled: config.extendedTypesEnabled,
     enforceQuota: config.quotasEnforced,
-    host: { name: ownHostName(), addresses: ownHostAddresses() },
+    host: { name: hostNameIn(process.env, hostname), addresses: reachableAddresses(networkInterfaces) },
     skipAcl: config.aclChecksSkipped,
     containerCheckIntervalMs: config.containerCheckIntervalMs,
     containerDeletesPerMinuteMax: config.containersDeletedPerMinuteMax,
@@ -333,24 +333,4 @@ function startTicks(tick: () => void, { intervalMsMax, isAlone, requestCount }: 
     isStopped = true;
     clearInterval(timer);
   };
-}
-
-// Returns the name of this member's machine. Clients name their machines by the same rules in `@corral/recipes`, which a server may not
-// import.
-
-function ownHostName(): string {
-  return process.env['CORRAL_HOST_NAME'] || hostname();
-}
-
-/** Returns the addresses by which other machines may know this one, which excludes loopback and link-local addresses. */
-function ownHostAddresses(): string[] {
-  try {
-    return Object.values(networkInterfaces())
-      .flatMap((entries) => entries ?? [])
-      .filter(({ address, internal }) => !internal && !/^(?:fe80:|169\.254\.)/i.test(address))
-      .map(({ address }) => address);
-  } catch {
-    // A sandbox, such as systemd's RestrictAddressFamilies, may forbid the query.
-    return [];
-  }
 }

@@ -46,3 +46,8 @@ export function parseAcl(text: string): Acl | undefined {
   const bits = LETTERS.filter(([letter]) => letters.includes(letter)).map(([, bit]) => bit);
   return { scheme, id, perms: bits.reduce((perms, bit) => perms | bit, 0) };
 }
+
+/** The ACL for clients without admin permission: digests without their hashes. */
+export function maskDigests(acl: readonly Acl[]): readonly Acl[] {
+  return acl.map((entry) => (entry.scheme === 'digest' ? { ...entry, id: entry.id.replace(/:.*/u, ':x') } : entry));
+}

@@ -1,4 +1,4 @@
-export { type Acl, formatAcl, type Identity, OPEN_ACL, parseAcl, Perms, READ_ACL } from './acl.js';
+export { type Acl, formatAcl, type Identity, maskDigests, OPEN_ACL, parseAcl, Perms, READ_ACL } from './acl.js';
 export { CreateFlag, type CreateMode, createModeOf } from './create-mode.js';
 export {
   type EnsembleServer,

@@ -1,6 +1,6 @@
+import { type Acl, ErrorCode, type Identity, maskDigests, OPEN_ACL, Perms } from '@corral/model';
 import { describe, expect, it } from '@jest/globals';
-import { type Acl, ErrorCode, type Identity, OPEN_ACL, Perms } from '@corral/model';
-import { maskDigests, permits, resolveAcl } from './access.js';
+import { permits, resolveAcl } from './access.js';
 
 const entry = (scheme: string, id: string, perms: number = Perms.all): Acl => ({ perms, scheme, id });
 const ip: Identity = { scheme: 'ip', id: '10.0.0.1' };

@@ -128,11 +128,6 @@ function dropDuplicates(acl: readonly Acl[]): readonly Acl[] {
   });
 }
 
-/** The ACL for clients without admin permission: digests without their hashes. */
-export function maskDigests(acl: readonly Acl[]): readonly Acl[] {
-  return acl.map((entry) => (entry.scheme === 'digest' ? { ...entry, id: entry.id.replace(/:.*/u, ':x') } : entry));
-}
-
 /** The id of an `ip` ACL entry: an IPv4 address, or a network as `address/bits`. */
 interface IpRule {
   readonly address: number;

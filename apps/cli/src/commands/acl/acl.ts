@@ -1,10 +1,10 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { Client } from '@corral/client';
-import { type Acl, formatAcl, parseAcl } from '@corral/model';
+import { type Acl, formatAcl, maskDigests, parseAcl } from '@corral/model';
 import { readAccessFile } from '../../acls/access-file.js';
 import { closeTree, NotAdminError, openTree, planClosing, planOpening } from '../../acls/change-acls.js';
 import { makeIdentity } from '../../acls/make-identity.js';
-import { type AclChange, type AclChanges, withoutHashes } from '../../acls/walk-acls.js';
+import type { AclChange, AclChanges } from '../../acls/walk-acls.js';
 import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { CommandFailedError, UsageError } from '../../command.js';
 import { connected } from '../../ensemble/connection-options.js';
@@ -96,7 +96,7 @@ async function print(options: OutputOptions, { changes, denied }: AclChanges, is
   );
 }
 
-const textOf = (acl: AclChange['from']): string => withoutHashes(acl).map(formatAcl).join(' ');
+const textOf = (acl: AclChange['from']): string => maskDigests(acl).map(formatAcl).join(' ');
 
 /** The ACL of a znode, as ZooKeeper's command line has it. */
 function defineAclOfZnode(group: Command): void {

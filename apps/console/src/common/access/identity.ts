@@ -1,4 +1,5 @@
 import type { Grant, Me, Role } from '@corral/platform/internal';
+import { hasRole, type Subject as PlatformSubject } from '@corral/serving/rules';
 import { createContext, useContext } from 'react';
 
 /** Set by the shell, once the platform has said who is there. */
@@ -14,8 +15,8 @@ export const useIdentity = (): Me => useContext(IdentityContext);
 
 /** Says what the user may do: `may('writer', { services: 'pricing' })`. What they may not do is not offered. */
 export function useMay(): (role: Role, subject?: Subject) => boolean {
-  const { grants } = useIdentity();
-  return (role, subject) => mayDo(grants, role, subject);
+  const me = useIdentity();
+  return (role, subject = {}) => hasRole(me, role, platformSubjectOf(subject));
 }
 
 /** What a user needs a role on: anything of some kinds, a whole namespace, or everything as an admin. */
@@ -35,28 +36,18 @@ export function useSees(): (topic: Topic) => boolean {
   };
 }
 
-/** Whether a token may do something, by the same rules as the platform, so that the console offers nothing that would be refused. */
-
-const ROLES: readonly Role[] = ['viewer', 'reader', 'writer', 'admin'];
-
 /** What it would be done to: `{ services: 'pricing' }`. A namespace may be followed by one of its applications. */
 type Subject = { readonly [Kind in SubjectKind]?: string };
 
 /** What roles are granted on. */
 type SubjectKind = Exclude<keyof Grant, 'role'>;
 
-/** Whether the grants include the role on the subject. Without a subject: on anything. */
-function mayDo(grants: readonly Grant[], role: Role, subject: Subject = {}): boolean {
-  const [[kind, name] = []] = Object.entries(subject) as [keyof Subject, string][];
-  return grants.some((grant) => {
-    if (ROLES.indexOf(grant.role) < ROLES.indexOf(role)) return false;
-    if (kind === undefined || name === undefined) return true;
-    const granted = grant[kind];
-    return (
-      granted === '*' ||
-      (kind === 'namespace'
-        ? granted === name || granted === name.split('/')[0]
-        : granted !== undefined && name.startsWith(granted))
-    );
-  });
+function platformSubjectOf({ failover, locks, namespace, services, sharding }: Subject): PlatformSubject {
+  if (services !== undefined) return { kind: 'service', service: services };
+  if (locks !== undefined) return { kind: 'lock', lock: locks };
+  if (failover !== undefined) return { kind: 'failover-group', group: failover };
+  if (sharding !== undefined) return { kind: 'shard-group', group: sharding };
+  if (namespace === undefined) return { kind: 'anything' };
+  const [name = '', application] = namespace.split('/');
+  return { kind: 'namespace', namespace: name, application };
 }

@@ -13,13 +13,6 @@ export const INSTANCE_STATES: Readonly<Record<InstanceState, { readonly color: s
   up: { color: 'teal', meaning: 'Healthy' },
 };
 
-export function stateOf({ health, preserved, status, weight }: ServiceInstance): InstanceState {
-  if (preserved === true) return 'guarded';
-  if (status === 'DRAINING') return 'draining';
-  if (status === 'DOWN') return 'down';
-  return health === 'failing' ? 'failing' : weight > 0 ? 'up' : 'down';
-}
-
 /** Returns the failure of the check that `corral run` makes itself. */
 export function ownFailureOf({
   metadata,

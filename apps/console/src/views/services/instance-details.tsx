@@ -1,7 +1,7 @@
 import type { CheckResult } from '@corral/platform/internal';
 import type { CheckState, ServiceInstance } from '@corral/registry';
+import { stateOf } from '@corral/serving/rules';
 import { Alert, Code, Drawer, Group, Stack } from '@mantine/core';
-import { stateOf } from '../../common/registry/instance-state.js';
 import { StateBadge } from '../../common/registry/state-badge.js';
 import { Ago } from '../../common/ui/ago.js';
 import { type Fact, Facts } from '../../common/ui/facts.js';

@@ -1,10 +1,11 @@
 import type { CheckResult, InstanceState, Subscriber } from '@corral/platform/internal';
 import type { ServiceInstance } from '@corral/registry';
+import { stateOf } from '@corral/serving/rules';
 import { Chip, Group, Text } from '@mantine/core';
 import { useMemo } from 'react';
 import { path } from '../../common/api/request.js';
 import { groupBy } from '../../common/group-by.js';
-import { INSTANCE_STATES, ownFailureOf, stateOf } from '../../common/registry/instance-state.js';
+import { INSTANCE_STATES, ownFailureOf } from '../../common/registry/instance-state.js';
 import { StateBadge } from '../../common/registry/state-badge.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Ago } from '../../common/ui/ago.js';

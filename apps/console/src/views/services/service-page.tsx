@@ -1,5 +1,6 @@
 import type { CheckResult, CheckResults, SubscriberList } from '@corral/platform/internal';
 import type { ServiceInstance } from '@corral/registry';
+import { stateOf } from '@corral/serving/rules';
 import { Alert, Badge, SimpleGrid, Skeleton, Stack, Text } from '@mantine/core';
 import { useMemo } from 'react';
 import { useIsConfirmed } from '../../common/api/freshness.js';
@@ -7,7 +8,6 @@ import { path } from '../../common/api/request.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { EventList, EventsCard, useEvents } from '../../common/events/event-list.js';
 import { useLive } from '../../common/live/use-live.js';
-import { stateOf } from '../../common/registry/instance-state.js';
 import { CONDITION_COLORS, useConditions } from '../../common/registry/summary.js';
 import { Ago } from '../../common/ui/ago.js';
 import { Card } from '../../common/ui/card.js';

@@ -1,4 +1,4 @@
-import { childPath, ErrorCode, OpCode, Perms } from '@corral/model';
+import { childPath, ErrorCode, maskDigests, OpCode, Perms } from '@corral/model';
 import {
   asksForChildrenStats,
   readMultiReadRequest,
@@ -7,15 +7,7 @@ import {
   writeMultiEnd,
   writeMultiHeader,
 } from '@corral/wire';
-import {
-  type DeliverEvent,
-  hasOpenAcl,
-  maskDigests,
-  permits,
-  type Tree,
-  WatchMode,
-  type ZnodeRecord,
-} from '@corral/znode';
+import { type DeliverEvent, hasOpenAcl, permits, type Tree, WatchMode, type ZnodeRecord } from '@corral/znode';
 import { auditOperation } from '../audit/audit-requests.js';
 import { type AuditTrail, operationName } from '../audit/audited-operations.js';
 import type { Connection } from '../connections/connection.js';

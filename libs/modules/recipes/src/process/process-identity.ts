@@ -1,5 +1,5 @@
 import { InvalidOptionError } from '@corral/client';
-import { type OptionNames, shownValue } from '@corral/primitives';
+import { hostNameIn, type OptionNames, reachableAddresses, shownValue } from '@corral/primitives';
 import { createHash, randomUUID } from 'node:crypto';
 import { hostname, networkInterfaces } from 'node:os';
 
@@ -37,21 +37,12 @@ const HOST_ADDRESSES_MAX = 16;
  * node's name.
  */
 export function ownHostName(): string {
-  return process.env['CORRAL_HOST_NAME'] || hostname();
+  return hostNameIn(process.env, hostname);
 }
 
 /** The addresses at which other machines may know this one: at most 16, and neither loopback nor link-local ones. */
 export function ownHostAddresses(): string[] {
-  try {
-    return Object.values(networkInterfaces())
-      .flatMap((entries) => entries ?? [])
-      .filter(({ address, internal }) => !internal && !/^(?:fe80:|169\.254\.)/i.test(address))
-      .map(({ address }) => address)
-      .slice(0, HOST_ADDRESSES_MAX);
-  } catch {
-    // A sandbox, such as systemd's RestrictAddressFamilies, may forbid the query.
-    return [];
-  }
+  return reachableAddresses(networkInterfaces).slice(0, HOST_ADDRESSES_MAX);
 }
 
 /** 16 random hexadecimal digits. A simulation passes its own source of UUIDs. */

@@ -3,13 +3,13 @@ import { anyGrant, type Feature, type Nothing, type Operation, theService } from
 import { EventLog } from '@corral/recipes/internal';
 import { type ServiceInstance, servingOf } from '@corral/registry';
 import { mayDo, readable } from '@corral/serving';
+import { stateOf } from '@corral/serving/rules';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { sharedRead } from '../../../core/feeds/shared-read.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call } from '../../../core/operations/call.js';
 import { ServiceHistories } from '../../registry/history/service-histories.js';
-import { stateOf } from '../../registry/history/service-history.js';
 import type { ConditionList, DepartureList, HostList, ServiceCondition, ServiceDepartures } from '../responses.js';
 
 // Decides what is wrong with a service. Every page, list and metric uses this one rule, so that they cannot disagree. It does no I/O.

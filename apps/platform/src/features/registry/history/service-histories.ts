@@ -3,19 +3,14 @@ import { Listeners } from '@corral/primitives';
 import { type EventKind, EventLog, type TimelineEvent } from '@corral/recipes/internal';
 import { Registry, type ServiceInstance } from '@corral/registry';
 import { AllServices } from '@corral/serving';
+import { type InstanceState, stateOf } from '@corral/serving/rules';
 import { HostClock } from '@corral/timing';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../../core/core.tokens.js';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { libraryLogger } from '../../../core/logging/log.js';
-import {
-  HISTORY_EVENTS_MAX,
-  type InstanceEvent,
-  type InstanceState,
-  ServiceHistory,
-  stateOf,
-} from './service-history.js';
+import { HISTORY_EVENTS_MAX, type InstanceEvent, ServiceHistory } from './service-history.js';
 
 /** Every service that exists has a history, and so do this many that are gone. */
 const GONE_SERVICES_MAX = 200;

@@ -1,4 +1,5 @@
 import type { ServiceInstance } from '@corral/registry';
+import { type InstanceState, stateOf } from '@corral/serving/rules';
 
 /** A change of an instance's state. */
 export interface InstanceEvent {
@@ -58,14 +59,4 @@ export class ServiceHistory {
     state.push(event.state);
     if (id.length > HISTORY_EVENTS_MAX) for (const column of [atMs, id, state]) column.shift();
   }
-}
-
-/** How an instance is, in one word: what it says of itself, what checks found, and whether self-preservation keeps it. */
-export type InstanceState = 'up' | 'failing' | 'draining' | 'down' | 'guarded';
-
-export function stateOf({ health, preserved, status, weight }: ServiceInstance): InstanceState {
-  if (preserved === true) return 'guarded';
-  if (status === 'DRAINING') return 'draining';
-  if (status === 'DOWN') return 'down';
-  return health === 'failing' ? 'failing' : weight > 0 ? 'up' : 'down';
 }
