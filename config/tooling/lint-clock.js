@@ -11,7 +11,7 @@ const adapters = [
   'apps/platform/src/core/security/key-sources.ts',
   'apps/platform/src/protocols/dns/dns-forwarder.ts',
   'apps/platform/src/serve-platform.ts',
-  'apps/cli/src/cluster/{authority,cluster-directory,host/backup-schedule,operator/hosts}.ts',
+  'apps/cli/src/cluster/{authority,cluster-directory,host/prepare-host,operator/hosts}.ts',
   'apps/cli/src/commands/run/own-address.ts',
   'apps/cli/src/grants/{command-guard,machine-clock,spawn-guard}.ts',
   'apps/cli/src/start/keep-compiled-code.ts',
@@ -21,14 +21,14 @@ const adapters = [
   'libs/extensions/agent/src/watchdog*.ts',
   'libs/services/run/src/process/*.ts',
   'libs/services/run/src/upstreams/instance-links.ts',
-  'libs/api/platform-client/src/{system-timers,token-from-file}.ts',
+  'libs/api/platform-client/src/{timers,token-from-file}.ts',
 ];
 
 /** Parts of the command line that run once, on real disks, terminals and servers. */
 const oneShotCommands = [
   'apps/cli/src/{backup,doctor,production,recovery}/**',
   'apps/cli/src/commands/monitoring/{doctor,health}.ts',
-  'apps/cli/src/commands/security/{create-token,token}.ts',
+  'apps/cli/src/commands/security/token.ts',
   'apps/cli/src/commands/tools/bench.ts',
   'apps/cli/src/completion/ensemble-names.ts',
   'apps/cli/src/output/progress.ts',

@@ -13,14 +13,14 @@ const rule = (folder, files, specs) => ({
 });
 
 const RULES = {
-  merge: rule('libs/modules/live-config/src', ['values/merge', 'effective'], ['values/merge', 'effective']),
+  merge: rule('libs/modules/live-config/src/values', ['merge', 'effective'], ['merge', 'effective']),
   'lease-clock': rule('libs/modules/presence/src/clock', ['lease-clock'], ['lease-stages', 'lease-clock']),
   failover: rule(
     'libs/modules/failover/src/decision',
-    ['decide', 'eligibility', 'succession', 'quarantine'],
+    ['decide', 'eligibility', 'quarantine'],
     ['decide', 'policy', 'eligibility', 'succession', 'succession-order'],
   ),
-  authorization: rule('libs/api/api/src/serving', ['access', 'authorize'], ['access', 'authorize']),
+  authorization: rule('libs/api/serving/src/access', ['access', 'authorize'], ['access', 'authorize']),
   stops: rule(
     'libs/api/api/src/direct/fleet',
     ['stops/plan', 'stops/minimum', 'stops/reasons-to-stay', 'stops/scope'],

@@ -63,7 +63,7 @@ function read(): ReadResult {
     : { error: error?.message ?? `the reader exited with ${status}; keep Corral out of your bundle` };
 }
 
-/** Reports a failure of this process to the watch until it has subscribed. See `watched-variables.ts`. */
+/** Reports a failure of this process to the watch until it has subscribed. See `variables/read-variables.ts`. */
 function reportUntilSubscribed(watched: ReleaseNumbers, wasBack: boolean): LoadedVariables['onSubscribed'] {
   const onExit = (code: number): void => {
     if (code !== 0 && !STOPPED_CODES.includes(code)) ask(watched);

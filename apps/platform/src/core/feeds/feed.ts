@@ -4,8 +4,8 @@
  * pulls the events after it whenever its connection can take more. No queue grows for a slow watcher: it skips the states that have
  * become outdated, and still arrives at the newest.
  *
- * `state-feed.ts` always sends the whole state, and `delta-feed.ts` sends changes to watchers that are not too far behind. `item-feed.ts`
- * is the exception for streams that must skip nothing, and has one watcher. `FeedPool` in `libs/api/api/src/serving` opens a feed for its
+ * `state-feed.ts` always sends the whole state, and `delta-feed.ts` sends changes to watchers that are not too far behind. `ItemFeed`
+ * is the exception for streams that must skip nothing, and has one watcher. `FeedPool` in `@corral/serving` opens a feed for its
  * first user, and closes it after it has been idle.
  */
 import type { ChangeListener } from '@corral/serving';

@@ -4,7 +4,7 @@
  * success only after a quorum has the transaction on disk and the client's own member has applied it.
  *
  * A write enters here from `client-requests.ts`, which keeps a connection's answers in order. On a follower, it waits in
- * `../follower/forward-queue.ts` for the leader's answer. On the leader, `write-decider.ts` validates it and `../leader/leader-commit.ts`
+ * `../follower/follower-service.ts` for the leader's answer. On the leader, `write-decider.ts` validates it and `../leader/leader-commit.ts`
  * proposes it, and each member applies it in `../replication/applier.ts`. A standalone member commits in `../standalone/group-commit.ts`
  * instead. "The path of a write" in the package's README lists the steps.
  */

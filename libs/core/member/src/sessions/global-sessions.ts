@@ -5,7 +5,7 @@
  * session can thus expire late, but never before the leader has heard nothing of it for its timeout.
  *
  * `libs/core/znode/src/sessions.ts` keeps the deadlines, and `../follower/follower-sessions.ts` reports the heartbeats of a follower's clients.
- * `session-connections.ts` ties a session to its connection, and `passwords/` lets only its own client resume it. The client's side is in
+ * `sessions.ts` ties a session to its connection, and `passwords/` lets only its own client resume it. The client's side is in
  * `libs/core/client/src/session/`.
  */
 

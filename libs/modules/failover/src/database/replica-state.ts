@@ -162,10 +162,10 @@ export interface ReplicationRecord extends Membership {
   readonly rival?: Rival;
   /**
    * A standby that is behind this position is not promoted. It is the primary's position when an operator handed it back, because no standby
-   * is known to have the writes before that, or the one that `loss-floor.ts` has set.
+   * is known to have the writes before that, or the one that `LossFloor` has set.
    */
   readonly floor?: ReportedPosition;
-  /** If `loss-floor.ts` has set the floor: the primary went on writing for longer than this after it. */
+  /** If `LossFloor` has set the floor: the primary went on writing for longer than this after it. */
   readonly floorAgeMs?: number;
   /** The latest candidates that were members, or began a promotion. */
   readonly known?: readonly string[];

@@ -1,6 +1,6 @@
 /**
  * An acknowledgement is what a subscriber says about a release. It has this one type from the subscription's state to the znode, whether
- * the subscriber writes that itself or a platform does. To add a field, declare it here, fill it in `subscription/status.ts`, and give it
+ * the subscriber writes that itself or a platform does. To add a field, declare it here, fill it in `subscription/state.ts`, and give it
  * a rule in the platform's `AcknowledgementDto`.
  */
 import type { CountAnswer } from './counts.js';

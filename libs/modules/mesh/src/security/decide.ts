@@ -27,7 +27,7 @@ export interface AccessDecision {
   readonly rule?: string;
 }
 
-/** Decides as the filters of `rbac.ts` do, and says why. */
+/** Decides as Envoy's filters do, and says why. */
 export function decideAccess(security: MeshSecurity | undefined, request: AccessRequest): AccessDecision {
   const { caller, http, service } = request;
   const policy = inboundPolicy(security, service);

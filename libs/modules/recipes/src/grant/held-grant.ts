@@ -5,7 +5,7 @@
  * signal therefore aborts before an expiry gives the grant to another process. A write that is already under way can still arrive later,
  * and the servers reject it if it carries the grant's fence.
  *
- * `../contenders/contender-queue.ts` orders the contenders, `session-guard.ts` obtains the confirmations, and `clocked-signal.ts` covers a
+ * `../contenders/contender-queue.ts` orders the contenders, `session-guard.ts` obtains the confirmations, and `clockedSignal` covers a
  * process that wakes from a stall. For processes without a session, see `libs/modules/presence/src/grants/grant-leases.ts`.
  */
 

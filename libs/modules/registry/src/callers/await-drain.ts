@@ -3,7 +3,7 @@
  * DRAINING, and then waits for evidence: its callers confirm that they have the new list, and the instance sees its last call end. Missing
  * evidence never counts as a confirmation. A fixed wait stands in for it, and a deadline keeps a silent caller from blocking the shutdown.
  *
- * `../registration/drain-registration.ts` sets the status and deregisters afterwards. `caller-surveys.ts` asks the callers, `responder.ts`
+ * `../registration/drain-registration.ts` sets the status and deregisters afterwards. `caller-surveys.ts` asks the callers, `local-callers.ts`
  * answers for them, and `drain-timing.ts` turns the answers into the time to stop. "Callers and drains" in the package's README explains
  * how a survey reaches the callers.
  */

@@ -1,6 +1,6 @@
 /**
  * The rules of a call to a service, for every transport: which instance gets it, when another one is tried, and what counts against an
- * instance. A transport only makes an attempt, and says how it has ended. `call-instance.ts` does that for HTTP, and `@corral/nest` for TCP
+ * instance. A transport only makes an attempt, and says how it has ended. `instance-pool.ts` does that for HTTP, and `@corral/nest` for TCP
  * and gRPC. A call is repeated only if no instance has seen it, or if its caller says that it is idempotent.
  */
 import { CallTimeoutError, type Timers } from '@corral/client';

@@ -6,7 +6,7 @@
  * this one stopped. Without a controller, workers keep their shards.
  *
  * `../plan/plan-assignment.ts` says where the shards should be, `ownerships.ts` where they are, and `../schedule/next-transitions.ts` which
- * moves may start now. `../controller/` stores the result, and `worker-step.ts` is the worker's half of the protocol.
+ * moves may start now. `../controller/` stores the result, and `../worker/shard-runs.ts` is the worker's half of the protocol.
  */
 
 import type { Assignment, Pin, Transition } from '../model/assignment.js';

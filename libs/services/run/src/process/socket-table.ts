@@ -55,7 +55,7 @@ const CLOSED = /^ *\d+: [\dA-F]+:([\dA-F]{4}) \S+ 06 \S+ 03:([\dA-F]+)/gm;
 
 /**
  * Returns how long ago the program last closed a connection at one of these ports, or `undefined` if it has not lately. A connection that
- * the caller has closed first leaves no trace here; see `arrivals.ts`.
+ * the caller has closed first leaves no trace here; see `open-connections.ts`.
  */
 export function sinceClosedMs(text: string, ports: readonly number[]): number | undefined {
   let leftMs = 0;

@@ -2,8 +2,8 @@
  * This is the one editor of documents. The CLI, the console, promotions, Consul's keys and the rule for repairs all change keys through it.
  *
  * An edit must change its key and nothing else, and should keep the comments and the layout of the text. So it is first made in the parsed
- * values (`tree-edits.ts`), which says what the result must be. Then plausible texts are proposed (`yaml-edits.ts`, `yaml-removals.ts` and
- * `reprint.ts`), and the first that parses to exactly those values is taken. If there is none, the edit is refused.
+ * values (`tree-edits.ts`), which says what the result must be. Then plausible texts are proposed (by `yaml-edits.ts`, or by
+ * printing the document anew), and the first that parses to exactly those values is taken. If there is none, the edit is refused.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Document, Scalar } from 'yaml';
