@@ -17,8 +17,7 @@ const pureHomes = anyOf(homesWhere((layer) => layer.floor === 'pure'));
 const bytesHomes = anyOf(homesWhere((layer) => layer.floor === 'bytes'));
 // Test code is a spec, a fake beside it (x.fake.ts), a testing entry point, or anything under test/.
 const testCode = '(\\.(spec|fake)\\.ts$|^(libs/[^/]+|apps)/[^/]+/testing/|^test/)';
-const ENTRY_POINT =
-  '^(libs/[^/]+|apps)/[^/]+/(src/(index|internal|env|restart|rules)|testing/index)\\.ts$';
+const ENTRY_POINT = '^(libs/[^/]+|apps)/[^/]+/(src/(index|internal|env|restart|rules)|testing/index)\\.ts$';
 const NEST_USERS = [
   '^(apps/|libs/api/api/src/contract/input/|libs/extensions/consul/|libs/services/nest/|libs/common/server-kit/|test/system/e2e/nest/|test/virtual/quick/|test/bench/peers/)',
   // These tests run Nest applications that take part in rollouts and evacuations.
@@ -119,7 +118,10 @@ module.exports = {
       name: 'replication-is-behind-an-interface',
       comment: 'A stateless group must be readable without the steps of databases: use candidate/managed-database.ts.',
       severity: 'error',
-      from: { path: '^libs/modules/failover/src/', pathNot: [testCode, '/src/(replication/|candidate/failover-group)'] },
+      from: {
+        path: '^libs/modules/failover/src/',
+        pathNot: [testCode, '/src/(replication/|candidate/failover-group)'],
+      },
       to: { path: '^libs/modules/failover/src/replication/' },
     },
     {

@@ -3,7 +3,10 @@
 const REMEDY =
   'Take a HostClock and use it instead. An adapter of the operating system belongs in config/tooling/lint-clock.js.';
 
-const sources = ['apps/{cli,platform}/src/**/*.ts', 'libs/*/{agent,api,consul,platform-client,run,serving,xds}/src/**/*.ts'];
+const sources = [
+  'apps/{cli,platform}/src/**/*.ts',
+  'libs/*/{agent,api,consul,platform-client,run,serving,xds}/src/**/*.ts',
+];
 
 /** They talk to the operating system or to a real network, and a simulation replaces them as a whole. */
 const adapters = [

@@ -108,10 +108,7 @@ describe.each(packages)('package %s', (name, layer) => {
 
   it('has the entry points that the table says', () => {
     const expected = ['.', ...(layer.internal ? ['./internal'] : []), ...(layer.testing ? ['./testing'] : [])];
-    expect(Object.keys(manifest.exports)).toEqual([
-      ...expected,
-      ...(layer.entries ?? []).map((entry) => `./${entry}`),
-    ]);
+    expect(Object.keys(manifest.exports)).toEqual([...expected, ...(layer.entries ?? []).map((entry) => `./${entry}`)]);
     expect(existsSync(inRoot(`${layer.home}/src/index.ts`))).toBe(true);
     expect(existsSync(inRoot(`${layer.home}/src/internal.ts`))).toBe(layer.internal === true);
     expect(existsSync(inRoot(`${layer.home}/testing/index.ts`))).toBe(layer.testing === true);

@@ -134,11 +134,7 @@ const CONNECT_MS_MAX = 10_000;
 /** A host that finds no quorum within this time starts with the token that its file has. */
 const TOKEN_MS_MAX = 5000;
 
-function certifyHost(
-  directory: ClusterDirectory,
-  { record }: Cluster,
-  { host, id }: ClusterHost,
-): Promise<void> {
+function certifyHost(directory: ClusterDirectory, { record }: Cluster, { host, id }: ClusterHost): Promise<void> {
   const names = new Set([host, ...record.names, 'localhost', '127.0.0.1', MEMBER_CERTIFICATE_NAME]);
   return directory.certify(record.authority, `host-${id}`, [...names]);
 }

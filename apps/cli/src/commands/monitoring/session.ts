@@ -154,10 +154,7 @@ interface SessionRow {
 }
 
 /** The sessions of all clients but `own`. `undefined`: a member is not Corral's, and cannot tell. Members that do not answer are told on standard error. */
-async function sessionsAt(
-  members: readonly MemberClient[],
-  own: readonly Client[],
-): Promise<SessionRow[] | undefined> {
+async function sessionsAt(members: readonly MemberClient[], own: readonly Client[]): Promise<SessionRow[] | undefined> {
   const rows = new Map<string, SessionRow>();
   const ask = async ({ address, client }: MemberClient): Promise<void> => {
     try {

@@ -54,7 +54,6 @@ function clockOffset(date: string | undefined, beganAtMs: number, endedAtMs: num
   return Math.min(0, earliestMs + 999 - beganAtMs);
 }
 
-
 /** A stranger takes every certificate. It is judged apart from what the port lets strangers do. */
 export const ANY_CERTIFICATE: ConnectionOptions = { rejectUnauthorized: false };
 

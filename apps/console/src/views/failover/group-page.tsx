@@ -146,11 +146,7 @@ function CandidateRow({
 }
 
 /** A takeover that waits because the old active could not be fenced: only a person can know that it does no more harm. */
-function FenceNotice({
-  status: { candidates, group },
-}: {
-  readonly status: GroupStatus;
-}): React.JSX.Element | null {
+function FenceNotice({ status: { candidates, group } }: { readonly status: GroupStatus }): React.JSX.Element | null {
   const may = useMay();
   const { isRunning, run } = useAction(() => request(path`v1/failover/${group}/confirm-fenced`, { method: 'POST' }), {
     done: () => 'Another candidate may become active',

@@ -113,13 +113,7 @@ function Progress({ host }: { readonly host: string }): React.JSX.Element {
 }
 
 /** Shows a dry run, and starts the evacuation. */
-function EvacuateForm({
-  host,
-  close,
-}: {
-  readonly host: string;
-  readonly close: () => void;
-}): React.JSX.Element {
+function EvacuateForm({ host, close }: { readonly host: string; readonly close: () => void }): React.JSX.Element {
   const [typed, setTyped] = useState<number | string>('');
   const minHealthy = typed === '' ? undefined : Number(typed);
   const put = (dryRun: boolean): Promise<Evacuation> =>

@@ -73,7 +73,9 @@ const SHOWN_MAX = 20;
 
 /** Lists the proposals that wait for a second person. Nothing is shown if there are none. */
 function Approvals(): React.JSX.Element | null {
-  const { data } = useAnswer<{ approvals: readonly Approval[] }>('v1/config/approvals', { refreshMs: APPROVALS_REFRESH_MS });
+  const { data } = useAnswer<{ approvals: readonly Approval[] }>('v1/config/approvals', {
+    refreshMs: APPROVALS_REFRESH_MS,
+  });
   if (data === undefined || data.approvals.length === 0) return null;
   return (
     <Card title="Awaiting approval" aside={<Badge variant="default">{data.approvals.length}</Badge>}>

@@ -145,13 +145,7 @@ const PLATFORM_WARNING =
   'This client is a platform of Corral. Every service that uses it is cut off until it has a new session.';
 
 /** One session, at the side, with what goes when it is closed. Without an id, nothing. */
-function SessionDetails({
-  id,
-  onClose,
-}: {
-  readonly id: string;
-  readonly onClose: () => void;
-}): React.JSX.Element {
+function SessionDetails({ id, onClose }: { readonly id: string; readonly onClose: () => void }): React.JSX.Element {
   const { hasEnded, session } = useSession(id);
   return (
     <Drawer

@@ -146,10 +146,7 @@ interface TileMenuProps {
 }
 
 /** Opens from the tile of a shard, for those who may move it. */
-function TileMenu({
-  children,
-  ...props
-}: TileMenuProps & { readonly children: ButtonElement }): React.JSX.Element {
+function TileMenu({ children, ...props }: TileMenuProps & { readonly children: ButtonElement }): React.JSX.Element {
   const may = useMay();
   if (!may('writer', { sharding: props.status.group })) return cloneElement(children, { disabled: true });
   return (

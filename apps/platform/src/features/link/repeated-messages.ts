@@ -57,11 +57,7 @@ export class RepeatedMessages {
 }
 
 /** Has as much of Fastify's request and reply as the edge, `HttpCall` and `sendProblem` use, so that their rules apply without Fastify. */
-function bareExchange(
-  raw: IncomingMessage,
-  response: ServerResponse,
-  routeOptions: object,
-): [HttpRequest, HttpReply] {
+function bareExchange(raw: IncomingMessage, response: ServerResponse, routeOptions: object): [HttpRequest, HttpReply] {
   const request = new BareRequest(raw, routeOptions);
   return [request as unknown as HttpRequest, new BareReply(response, request) as unknown as HttpReply];
 }

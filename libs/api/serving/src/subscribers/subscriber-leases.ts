@@ -287,10 +287,7 @@ interface FoundRecord {
 }
 
 /** Yields the records of hosted subscribers in the applications that `isWanted` selects. The ephemerals of other subscribers are left out. */
-async function* findRecords(
-  parts: HostingParts,
-  isWanted: (scope: Scope) => boolean,
-): AsyncGenerator<FoundRecord> {
+async function* findRecords(parts: HostingParts, isWanted: (scope: Scope) => boolean): AsyncGenerator<FoundRecord> {
   const { client, reader } = parts;
   const scopes = (await listApplications(parts)).filter(isWanted);
   while (scopes.length > 0) {

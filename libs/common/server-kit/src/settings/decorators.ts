@@ -17,9 +17,7 @@ import { isIP } from 'node:net';
 
 type Library = typeof classValidator;
 
-const { ValidateBy } = createRequire(import.meta.url)(
-  'class-validator/cjs/decorator/common/ValidateBy.js',
-) as Library;
+const { ValidateBy } = createRequire(import.meta.url)('class-validator/cjs/decorator/common/ValidateBy.js') as Library;
 export const { ValidateNested } = createRequire(import.meta.url)(
   'class-validator/cjs/decorator/common/ValidateNested.js',
 ) as Library;

@@ -63,7 +63,6 @@ const UNFLUSHED_TRANSACTIONS_MAX = 49_152;
  */
 const BEHIND_FACTOR = 3;
 
-
 /**
  * The tree in LMDB, behind a write-back cache. Writes change memory only. A flush writes all changes and `appliedZxid` in one LMDB transaction, so the
  * file always contains exactly the transactions up to some zxid.

@@ -252,11 +252,7 @@ export class Leader {
 }
 
 /** Handles the first message of a learner. Returns the learner, or why the leader rejects it. */
-function registerLearner(
-  context: ReplicaContext,
-  link: LinkId,
-  message: QuorumMessage,
-): LearnerProgress | string {
+function registerLearner(context: ReplicaContext, link: LinkId, message: QuorumMessage): LearnerProgress | string {
   if (message.kind !== 'follower-info' && message.kind !== 'observer-info')
     return `${message.kind} before FOLLOWERINFO or OBSERVERINFO`;
   const { learner: info } = message;

@@ -203,8 +203,7 @@ function checkDefaultProfile(parts: readonly SpringPart[], served: Source['serve
 const tokensOf = (expression: string): string[] => expression.match(/[()&|!]|[^()&|!\s]+/gu) ?? [];
 
 /** The profiles that an expression such as `dev | test` names. */
-const profilesIn = (expression: string): string[] =>
-  tokensOf(expression).filter((token) => !'()&|!'.includes(token));
+const profilesIn = (expression: string): string[] => tokensOf(expression).filter((token) => !'()&|!'.includes(token));
 
 /** Whether one of Spring's profile expressions holds. @throws ImportError if it is malformed */
 function matches(expression: string, active: readonly string[]): boolean {

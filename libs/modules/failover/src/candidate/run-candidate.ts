@@ -218,7 +218,11 @@ async function takeTurn<T>(
 }
 
 /** The database is demoted after the action in a planned handover, and at once when the grant is lost. */
-function demotingAfter<T>(replica: ManagedDatabase | undefined, grant: Grant, action: () => Promise<T> | T): Promise<T> | T {
+function demotingAfter<T>(
+  replica: ManagedDatabase | undefined,
+  grant: Grant,
+  action: () => Promise<T> | T,
+): Promise<T> | T {
   if (replica === undefined) return action();
   const stop = onAbort(grant.signal, () => {
     if (grant.signal.reason instanceof GrantLostError) replica.release(grant, false).catch(() => undefined);

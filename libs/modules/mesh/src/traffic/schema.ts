@@ -1,6 +1,5 @@
 /** The JSON Schema of `TrafficConfig`. */
 
-
 // The JSON Schema of `MeshSecurity`. Unknown keys are errors, because a misspelt rule would leave a service open.
 
 const closed = (properties: object, more: object = {}): object => ({

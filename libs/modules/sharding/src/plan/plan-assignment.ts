@@ -219,10 +219,7 @@ function rankByRole(
 }
 
 /** The first choice of the hash has the most wanted role, unless it is away or an operator decided. */
-function rankByPlace(
-  board: Board,
-  claims: readonly (readonly Claim[])[],
-): (shard: number, worker: number) => number {
+function rankByPlace(board: Board, claims: readonly (readonly Claim[])[]): (shard: number, worker: number) => number {
   return (shard, worker) => {
     const { pinnedRank } = claims[shard]!.find((one) => one.worker === worker) ?? {};
     if (pinnedRank === 0) return -1;

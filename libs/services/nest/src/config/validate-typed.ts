@@ -6,7 +6,6 @@ import { convertFields, takesSeveralTypes } from './convert-fields.js';
 import { scalarTypeOf, typeOfValue } from './declared-type.js';
 import type { TypedConfig } from './typed-config.js';
 
-
 /** An instance of the class, or why there is none. */
 export type Verdict<T> = { readonly instance: T } | { readonly issues: readonly ConfigIssue[] };
 

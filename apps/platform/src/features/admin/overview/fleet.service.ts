@@ -78,9 +78,7 @@ interface Tally {
   lastKind: TimelineEvent['kind'];
 }
 
-const TALLIED_KINDS = ['registered', 'left', 'lost', 'replaced', 'revoked', 'gone'].map(
-  (what) => `instance.${what}`,
-);
+const TALLIED_KINDS = ['registered', 'left', 'lost', 'replaced', 'revoked', 'gone'].map((what) => `instance.${what}`);
 
 /** Tells services that were stopped from those that lost instances. Pure. */
 export class DepartureTally {

@@ -298,11 +298,7 @@ async function checkDirectory(data: DataDirectory, isRebuilding: boolean): Promi
 }
 
 /** Why the server must not, or would not, start with its files and the agent's settings. @throws AgentSetupError if they cannot be read */
-async function settingErrors(
-  data: DataDirectory,
-  synchronousCount: number,
-  hasData: boolean,
-): Promise<string[]> {
+async function settingErrors(data: DataDirectory, synchronousCount: number, hasData: boolean): Promise<string[]> {
   const { dataDirectory, settings } = data.options;
   const read = async (name: string): Promise<string | undefined> => {
     if (settings[name] !== undefined || !hasData) return settings[name];
