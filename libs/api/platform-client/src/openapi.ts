@@ -1175,6 +1175,9 @@ export interface components {
       readonly incarnation?: string;
       readonly running?: string;
       readonly harmful?: boolean;
+      readonly needsRestart?: boolean;
+      readonly waitingKeys?: readonly string[];
+      readonly keyMissing?: boolean;
       readonly unconfirmed?: boolean;
       readonly restartPending?: boolean;
       readonly restarting?: boolean;
@@ -1525,7 +1528,13 @@ export interface components {
       readonly superseded?: number;
       readonly reached: boolean;
       readonly lagging: readonly string[];
-      readonly failed: readonly { readonly instanceId: string; readonly error: string }[];
+      readonly failed: readonly {
+        readonly error: string;
+        readonly needsRestart?: boolean;
+        readonly waitingKeys?: readonly string[];
+        readonly keyMissing?: boolean;
+        readonly instanceId: string;
+      }[];
       readonly rollbackTo?: number;
       readonly laggingCount: number;
       readonly failedCount: number;
@@ -2922,7 +2931,14 @@ export interface components {
       readonly defaultsRelease: number;
       readonly unconfirmed?: boolean;
       readonly restartPending?: boolean;
-      readonly failed?: { readonly release: number; readonly defaultsRelease: number; readonly error: string };
+      readonly failed?: {
+        readonly error: string;
+        readonly needsRestart?: boolean;
+        readonly waitingKeys?: readonly string[];
+        readonly keyMissing?: boolean;
+        readonly release: number;
+        readonly defaultsRelease: number;
+      };
       readonly owner?: string;
       readonly lags: boolean;
     };

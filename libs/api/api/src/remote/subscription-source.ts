@@ -2,6 +2,7 @@ import type { ConfigSnapshot, SubscriptionFailure } from '@corral/live-config';
 import {
   type Choice,
   cutError,
+  cutRejection,
   type Declaration,
   effectiveSnapshot,
   type EffectiveState,
@@ -26,7 +27,7 @@ import { pauseUnlessAborted } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import type { PreflightQuestion, SoakQuestion } from '../contract/config/responses.js';
 import type { CallOptions } from '../contract/operation.js';
-import { isProblem, isTransient } from '../contract/problem.js';
+import { isProblem, isTransient, ProblemError } from '../contract/problem.js';
 import type { LinkEvent } from '../contract/processes/link.js';
 import { remoteProblem } from './connection.js';
 import type { Follower } from './link/link-parts.js';
@@ -257,6 +258,8 @@ const SUBSCRIBER = '/v1/config/namespaces/{namespace}/applications/{application}
 const LEAVE_MS_MAX = 2500;
 const LEAVE_RETRY_MS = 250;
 const FLUSH_MS_MAX = 500;
+/** The fields of a report that a platform of 0.6.0 does not know. */
+const NEWER_FIELDS: readonly string[] = ['abilities.declaration', 'needsRestart', 'waitingKeys', 'keyMissing'];
 
 const revisionOf = ({ defaultsRelease, release }: ReleaseNumbers): string => `${release}.${defaultsRelease}`;
 
@@ -306,12 +309,13 @@ export class SubscriptionReports {
   }
 
   /**
-   * A platform of 0.6.0 refuses a report that names a declaration, and a load balancer may lead to one during an upgrade. Returns whether
-   * the error is that refusal. The next report names the declaration again, because it may reach another platform.
+   * A platform of 0.6.0 refuses a report with a field that it does not know, and a load balancer may lead to one during an upgrade. Returns
+   * whether the error is that refusal. The next report has those fields again, because it may reach another platform.
    */
-  repeatForOlderPlatform({ message }: Error): boolean {
-    if (!message.includes('abilities.declaration does not exist')) return false;
-    this.#send({ omitsDeclaration: true });
+  repeatForOlderPlatform(error: Error): boolean {
+    const refused = error instanceof ProblemError ? error.extras.errors : undefined;
+    if (refused?.some(({ field }) => NEWER_FIELDS.includes(field)) !== true) return false;
+    this.#send({ omitsNewerFields: true });
     return true;
   }
 
@@ -361,7 +365,7 @@ export class SubscriptionReports {
     cancel();
   }
 
-  #send({ omitsDeclaration = false } = {}): void {
+  #send({ omitsNewerFields = false } = {}): void {
     const { failure, isStarting, remarks, replaced, retracted, running: taken } = this.#subscriber.status;
     // A process reports no release until it has finished its start, because a wait would count that release as acknowledged.
     const running = isStarting ? taken && NO_RELEASE : taken;
@@ -370,11 +374,14 @@ export class SubscriptionReports {
     const shown = retracted === undefined ? running : (replaced ?? NO_RELEASE);
     const rejected = retracted ?? failure;
     const accepted = shown && { revision: revisionOf(shown) };
-    const rejection = rejected && { revision: revisionOf(rejected), error: cutError(rejected.error) };
+    const rejection = rejected && {
+      revision: revisionOf(rejected),
+      ...cutRejection(omitsNewerFields ? { error: rejected.error } : rejected),
+    };
     const said = rejection ? { ...rejection, running: accepted?.revision } : accepted;
     if (said === undefined) return;
     const { isHarmed: harmful, ...others } = remarks;
-    if (omitsDeclaration) others.abilities &&= { ...others.abilities, declaration: undefined };
+    if (omitsNewerFields) others.abilities &&= { ...others.abilities, declaration: undefined };
     this.#part.report({ ...said, harmful, ...others, soaked: this.#timers.soaked, preflight: this.#preflight });
   }
 

@@ -1,6 +1,6 @@
 import { type ConnectionState, isConnected } from '@corral/client';
 import { isCurrent } from '@corral/client/internal';
-import type { ConfigSnapshot, KeyRing, Scope } from '@corral/live-config';
+import type { ConfigSnapshot, KeyRing, RejectionReason, Scope } from '@corral/live-config';
 import {
   candidateOrStable,
   type Candidates,
@@ -16,6 +16,7 @@ import {
   isConnectionLost,
   numbersOf,
   type ProfiledScope,
+  rejectionFor,
   ReleaseChooser,
   type ReleaseChooserInputs,
   type Releases,
@@ -67,7 +68,7 @@ interface TableParts {
  */
 export class ServedConfig {
   /** Why the newest release is not shown. */
-  failure: string | undefined;
+  failure: RejectionReason | undefined;
   readonly #parts: TableParts;
   readonly #selection: ConfigSelection;
   readonly #scope: ProfiledScope;
@@ -161,7 +162,7 @@ export class ServedConfig {
 
   #readFailed(level: Level, error: unknown): void {
     if (isConnectionLost(error) || this.#isDenied[level]) return;
-    if (!hasCode(error, ErrorCode.noAuth) || this.#current[level] === undefined) return this.#fail(messageOf(error));
+    if (!hasCode(error, ErrorCode.noAuth) || this.#current[level] === undefined) return this.#fail(rejectionFor(error));
     this.#isDenied[level] = true;
     const message = 'failed to follow configuration, because an ACL denies reading it; kept last release';
     this.#parts.logger('warn', message, { path: this.#parts.reader.paths(this.#scopeOf(level)).current });
@@ -185,7 +186,7 @@ export class ServedConfig {
       this.#failuresInARow = 0;
       if (this.failure !== undefined && keyStamp !== undefined) this.#schedule.retryAfter(KEY_CHECK_MS);
     } catch (error) {
-      this.#fail(messageOf(error), wanted);
+      this.#fail(rejectionFor(error), wanted);
       this.#schedule.retryAfter(backoffMs(this.#failuresInARow++, RETRY));
     }
   }
@@ -196,7 +197,7 @@ export class ServedConfig {
     const { accepted, rejections } = await chooser.choose(current, wanted, isStart);
     if (this.#isClosed) return;
     if (rejections[0] === undefined) this.failure = undefined;
-    else this.#fail(rejections[0].error, wanted);
+    else this.#fail(rejections[0], wanted);
     if (accepted === undefined) return void (isStart && this.#failStart());
     this.#shown = accepted.releases;
     this.#staleStart?.abort();
@@ -231,9 +232,10 @@ export class ServedConfig {
     return { reader, scope: this.#scope, keys, listeners: NO_VALIDATORS, peers: undefined, masksSecrets, signal };
   }
 
-  #fail(error: string, releases?: Releases): void {
-    if (this.#isClosed || error === this.failure) return;
-    this.failure = error;
+  #fail(rejection: RejectionReason, releases?: Releases): void {
+    const { error } = rejection;
+    if (this.#isClosed || error === this.failure?.error) return;
+    this.failure = rejection;
     const fields = { ...(releases && numbersOf(releases)), error, running: this.#shown?.own?.release };
     this.#parts.logger('warn', 'rejected configuration release', fields);
   }

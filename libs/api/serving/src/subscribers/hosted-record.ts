@@ -4,6 +4,7 @@ import {
   type Ack,
   type AckData,
   type Acknowledgement,
+  cutRejection,
   type Hosting,
   type InstanceIdentity,
   isSame,
@@ -114,7 +115,7 @@ export function acknowledged(known: Ack, said: Acknowledgement): AckData {
     defaultsRelease: runs.defaultsRelease,
     restartPending: said.restartPending,
     unconfirmed: runs === known ? known.unconfirmed : said.unconfirmed === true || undefined,
-    failed: error === undefined ? undefined : { release, defaultsRelease, error },
+    failed: error === undefined ? undefined : { release, defaultsRelease, ...cutRejection({ ...said, error }) },
     details: known.details && { ...toDetails(said), ...(isStarting && { isServing: false }) },
     hosting: known.hosting && withSetbacks(known.hosting, known, runs),
   };

@@ -1,4 +1,3 @@
-import { needsRestart } from '../records/needs-restart.js';
 import { APPLIED, AUTO, CONFIRMED, REQUESTS } from '../records/rollout-spec.js';
 import type { GateReading } from '../rollout/gate-watch.js';
 import { judgeRequests } from '../rollout/requests/requests-gate.js';
@@ -83,7 +82,7 @@ function subscribersGate({ store }: GateSources, acceptsDelivered: boolean): Gat
     const [first] =
       scope.application === undefined && failed.length > 0
         ? await rejectionsOfDefaults()
-        : failed.filter(({ error }) => !needsRestart(error));
+        : failed.filter(({ needsRestart }) => needsRestart !== true);
     if (first !== undefined) return { failure: `${first.instanceId} rejected it (${first.error})` };
     if (delivered > 0 && !acceptsDelivered)
       return { failure: `${delivered} of ${subscribers} subscribers gave no evidence of a reload` };

@@ -1,6 +1,5 @@
 import { HostClock, pauseUnlessAborted } from '@corral/timing';
-import { needsRestart } from '../records/needs-restart.js';
-import type { ScopeStatus } from '../records/types.js';
+import type { RejectingSubscriber, ScopeStatus } from '../records/types.js';
 import { comparisonInWords } from '../rollout/requests/requests-gate.js';
 import { surveyOf } from '../rollout/requests/survey.js';
 import type { ConfigStore } from '../store/config-store.js';
@@ -66,8 +65,8 @@ export async function* followRollout(
   }
 }
 
-const rejectionInWords = ({ error, instanceId }: { readonly error: string; readonly instanceId: string }): string =>
-  needsRestart(error) ? `${instanceId} ${error}` : `${instanceId} rejected it (${error})`;
+const rejectionInWords = ({ error, instanceId, needsRestart }: RejectingSubscriber): string =>
+  needsRestart === true ? `${instanceId} ${error}` : `${instanceId} rejected it (${error})`;
 
 async function outcomeOf(
   store: Source,

@@ -2,7 +2,6 @@ import type { Logger } from '@corral/primitives';
 import type { HostClock } from '@corral/timing';
 import { changesBetween } from '../plan/draft.js';
 import { CONTROLLER } from '../plan/supplies.js';
-import { needsRestart } from '../records/needs-restart.js';
 import type { ReleaseRecord } from '../records/record.js';
 import { basesOf, isAlerting } from '../records/release-watch.js';
 import { type Fleet, groupsOf } from '../rollout/groups.js';
@@ -179,7 +178,7 @@ export class RejectionTrial {
         if (offer.release !== record.release && releaseOf(scope, replica) === 0) continue;
         // A rejection of the withdrawn release says nothing about the restored one.
         if (answer === 'failed' && releaseOf(scope, replica.failed!) < offer.release) undecided.add(application);
-        else if (answer === 'failed' && !needsRestart(replica.failed!.error)) {
+        else if (answer === 'failed' && replica.failed!.needsRestart !== true) {
           if (!this.#rejecters.has(application)) this.#rejecters.set(application, replica.instanceId);
         } else if (answer === 'lagging') undecided.add(application);
         else this.#accepting.add(application);

@@ -1,10 +1,13 @@
+import { KEY_DIFFERS } from '../values/encryption/encrypted-value.js';
 import { limits } from '../values/limits.js';
-import type { Evidence } from './acknowledgement.js';
+import type { Evidence, RejectionReason } from './acknowledgement.js';
 import { partsOfAckName } from './paths.js';
 import type { SubscriberInfo } from './types.js';
 
 /** The error that a subscriber reports is cut to this many characters. */
 const ERROR_LENGTH_MAX = 1000;
+/** A rejection names at most this many waiting keys, and none that is longer than this. */
+export const WAITING_KEYS = { max: 100, lengthMax: 256 } as const;
 
 /**
  * What a subscription tells other subscriptions, controllers and preflights. Older libraries report no details, and a hosted subscriber has
@@ -70,11 +73,22 @@ export type AckData = Omit<Ack, 'instanceId' | 'profiles'>;
 /** Shortens an error to what an acknowledgement holds. */
 export const cutError = (error: string): string => error.slice(0, ERROR_LENGTH_MAX);
 
+/** Returns the fields of a rejection, shortened to what an acknowledgement holds. */
+export function cutRejection({ error, keyMissing, needsRestart, waitingKeys }: RejectionReason): RejectionReason {
+  const fits = (name: string): boolean => name.length <= WAITING_KEYS.lengthMax && /^\P{Cc}+$/u.test(name);
+  return {
+    error: cutError(error),
+    ...(needsRestart === true && { needsRestart }),
+    ...(waitingKeys !== undefined && { waitingKeys: waitingKeys.filter(fits).slice(0, WAITING_KEYS.max) }),
+    ...(keyMissing === true && { keyMissing }),
+  };
+}
+
 /** An acknowledgement as bytes. */
 export function encodeAck(ack: AckData): string {
   const { labels, release, defaultsRelease, unconfirmed, failed, owner, details, facts, incarnation, host, hosting } =
     ack;
-  const cut = failed === undefined ? undefined : { ...failed, error: cutError(failed.error) };
+  const cut = failed === undefined ? undefined : { ...failed, ...cutRejection(failed) };
   return JSON.stringify({
     release,
     defaultsRelease,
@@ -98,10 +112,29 @@ export function decodeAck(name: string, data: Uint8Array): Ack {
   if (data.byteLength > limits.znodeBytesMax) return silent;
   try {
     const text = Buffer.from(data.buffer, data.byteOffset, data.byteLength).toString('utf8');
-    return { ...silent, ...(JSON.parse(text) as Partial<AckData>) };
+    const ack = { ...silent, ...(JSON.parse(text) as Partial<AckData>) };
+    return typeof ack.failed?.error === 'string' ? { ...ack, failed: readRejection(ack.failed) } : ack;
   } catch {
     return silent;
   }
+}
+
+/**
+ * Reads the rejection in a record. In the format of 0.6.0, which clients over gRPC also send, a rejection has only its text, so the
+ * fields are recovered from that. No other code may interpret the text.
+ */
+function readRejection<Failed extends RejectionReason>(failed: Failed): Failed {
+  const { error, keyMissing, needsRestart, waitingKeys } = failed;
+  // Other programs may write a record, and their mistake must not fail those who read it.
+  if (waitingKeys !== undefined && !(Array.isArray(waitingKeys) && waitingKeys.every((key) => typeof key === 'string')))
+    return readRejection({ ...failed, waitingKeys: undefined });
+  if ((needsRestart ?? keyMissing) !== undefined) return failed;
+  if (error.endsWith('which is not in the key ring') || error.includes(KEY_DIFFERS))
+    return { ...failed, keyMissing: true };
+  if (!error.startsWith('needs a restart')) return failed;
+  // A supervisor appends its obstacle to the names.
+  const names = /^needs a restart to apply (.+?)(?:, and |$)/su.exec(error)?.[1];
+  return { ...failed, needsRestart: true, ...(names !== undefined && { waitingKeys: names.split(', ') }) };
 }
 
 /** A subscriber as the API shows it. */

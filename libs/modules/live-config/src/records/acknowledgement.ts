@@ -3,7 +3,25 @@
  * the subscriber writes that itself or a platform does. To add a field, declare it here, fill it in `subscription/state.ts`, and give it
  * a rule in the platform's `AcknowledgementDto`.
  */
+import { messageOf } from '@corral/primitives';
+import { isKeyMissing } from '../values/encryption/encrypted-value.js';
 import type { CountAnswer } from './counts.js';
+
+/** Why a subscriber has not applied a release. The text is for people, and every decision reads the other fields. */
+export interface RejectionReason {
+  readonly error: string;
+  /** The release may be good, but the process cannot apply it while it runs. That does not count against the release. */
+  readonly needsRestart?: boolean | undefined;
+  /** The keys, sections or variables whose new values a restart would apply. */
+  readonly waitingKeys?: readonly string[] | undefined;
+  /** The key that has encrypted a value is not in the subscriber's key ring. */
+  readonly keyMissing?: boolean | undefined;
+}
+
+/** Returns the rejection of a release that could not be read, opened or validated because of this error. */
+export function rejectionFor(cause: unknown): RejectionReason {
+  return { error: messageOf(cause), ...(isKeyMissing(cause) && { keyMissing: true }) };
+}
 
 /** What a subscriber can tell about a release. Subscribers up to 0.3.0 do not say. */
 export interface Abilities {
@@ -40,7 +58,7 @@ export interface Remarks extends Evidence {
 }
 
 /** A subscriber's answer to a release. */
-export interface Acknowledgement extends ReleaseNumbers, Remarks {
+export interface Acknowledgement extends ReleaseNumbers, Remarks, Omit<RejectionReason, 'error'> {
   /** Why the subscriber rejects the release. It then keeps running what it had. */
   readonly error?: string | undefined;
   /** The releases that the subscriber runs instead, if there is an `error`. Default: those that it has acknowledged last. */

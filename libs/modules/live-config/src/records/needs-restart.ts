@@ -1,32 +1,34 @@
-import { beginningsOf } from '../values/dotted-keys.js';
-
 /**
- * A process may be unable to apply a good release while it runs. Acknowledgements carry only an error text, so this prefix marks that case.
+ * A process may be unable to apply a good release while it runs. It then reports a `RejectionReason` with `needsRestart`. Hosts of 0.6.0 know
+ * that case only by the beginning of its text, so the texts below must keep their first words.
  */
-const NEEDS_RESTART = 'needs a restart';
+import { beginningsOf } from '../values/dotted-keys.js';
+import type { RejectionReason } from './acknowledgement.js';
 
 /** The rejection of a release that changes values which the process has read at its start. */
-export const restartReason = (paths: readonly string[]): string => `${NEEDS_RESTART} to apply ${paths.join(', ')}`;
+export const restartReason = (waitingKeys: readonly string[]): RejectionReason => ({
+  error: `needs a restart to apply ${waitingKeys.join(', ')}`,
+  needsRestart: true,
+  waitingKeys,
+});
 
-/** The report of a release that changes variables which the process has got from its environment. */
-export const hiddenReason = (names: readonly string[]): string =>
-  `${NEEDS_RESTART} without ${names.join(', ')} in its environment, which wins over the release`;
-
-/** Such a rejection does not count against the release. A new process still starts on the release, and a rollout waits for that. */
-export const needsRestart = (error: string): boolean => error.startsWith(NEEDS_RESTART);
+/** The report of a release that changes variables which the process has got from its environment. A restart alone would not apply them. */
+export const hiddenReason = (names: readonly string[]): RejectionReason => ({
+  error: `needs a restart without ${names.join(', ')} in its environment, which wins over the release`,
+  needsRestart: true,
+});
 
 /** Returns a test of whether any of these rejections names a key. They may name it by its path, its section or its variable. */
-export function restartTestOf(errors: readonly string[]): (key: string) => boolean {
+export function restartTestOf(rejections: readonly RejectionReason[]): (key: string) => boolean {
   const plain = (name: string): string => name.toLowerCase().replace(/[^\p{L}\d]/gu, '');
-  const names = errors.filter(needsRestart).flatMap((error) => error.slice(restartReason([]).length).split(', '));
-  const waiting = new Set(names.map(plain));
+  const waiting = new Set(rejections.flatMap(({ waitingKeys = [] }) => waitingKeys.map(plain)));
   return (key) => waiting.size > 0 && [key, ...beginningsOf(key)].some((name) => waiting.has(plain(name)));
 }
 
 /** What a process that has taken a release cannot vouch for. */
 export interface Reservations {
   /** The reason, if this release has itself changed a value that waits for a restart. The release is then reported as not applied. */
-  readonly restartReason?: string | undefined;
+  readonly restartReason?: RejectionReason | undefined;
   /** Whether any value waits for a restart, also one of an earlier release. Nothing shows yet that the process can start on it. */
   readonly isRestartPending?: boolean | undefined;
   /** Whether the program may not use some value. */

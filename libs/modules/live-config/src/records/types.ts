@@ -6,6 +6,7 @@ import type { KeyRing } from '../values/encryption/key-ring.js';
 import type { KeyEdit } from '../values/keys/types.js';
 import type { DocumentKey, Scope } from '../values/names.js';
 import type { ConfigValidator } from '../values/validation/validate.js';
+import type { RejectionReason, ReleaseNumbers } from './acknowledgement.js';
 import type { PlannedGroup } from './planned-group.js';
 import type { ProcessFinder } from './registered-process.js';
 import type { JudgingOptions, ReleaseWatch } from './release-watch.js';
@@ -194,7 +195,7 @@ export interface AcknowledgementReport {
   /** Subscribers that have not answered, at most 100 of them. */
   readonly lagging: readonly string[];
   /** Subscribers that rejected the release, each with its error, at most 100 of them. */
-  readonly failed: readonly { readonly instanceId: string; readonly error: string }[];
+  readonly failed: readonly RejectingSubscriber[];
   /** The newest earlier release that the rejecting subscribers still run. The field is absent if there is none. */
   readonly rollbackTo?: number | undefined;
   readonly laggingCount: number;
@@ -291,6 +292,14 @@ export interface EndedSubscriber {
   readonly endedAtMs?: number | undefined;
 }
 
+/** A release that a subscriber did not apply, and why. */
+export interface SubscriptionFailure extends ReleaseNumbers, RejectionReason {}
+
+/** A subscriber that has not applied a release, and why. */
+export interface RejectingSubscriber extends RejectionReason {
+  readonly instanceId: string;
+}
+
 /** A present subscriber, as it last reported. */
 export interface SubscriberInfo {
   /** The name of the process, which may survive its restarts. */
@@ -308,7 +317,7 @@ export interface SubscriberInfo {
   /** Whether a value of this release or an earlier one waits for a restart. */
   readonly restartPending?: boolean | undefined;
   /** The release that the subscriber rejected, and why. */
-  readonly failed?: { readonly release: number; readonly defaultsRelease: number; readonly error: string } | undefined;
+  readonly failed?: SubscriptionFailure | undefined;
   /** The token with which the subscriber watches through a platform. Only the same token can acknowledge for it. */
   readonly owner?: string | undefined;
 }

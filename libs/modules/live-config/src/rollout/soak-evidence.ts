@@ -1,5 +1,4 @@
 import type { Ack } from '../records/ack.js';
-import { needsRestart } from '../records/needs-restart.js';
 import { APPLIED, CONFIRMED } from '../records/rollout-spec.js';
 import { type Seat, stageOf } from '../records/rollout-state.js';
 import { seesCandidate } from '../records/select.js';
@@ -95,7 +94,7 @@ function proofOf(trial: Trial, one: Ack, runsForMs: number, callsSince: (now: nu
 }
 
 export const awaitsRestart = ({ level, state }: Trial, { failed }: Ack): boolean =>
-  failed != null && releaseAt(level, failed) === state.release && needsRestart(failed.error);
+  failed != null && releaseAt(level, failed) === state.release && failed.needsRestart === true;
 
 export function isRunning(trial: Trial, one: Ack): boolean {
   return releaseAt(trial.level, one) === trial.state.release && !isRetracting(trial, one);
@@ -104,7 +103,7 @@ export function isRunning(trial: Trial, one: Ack): boolean {
 export function isRejecting({ level, state }: Trial, one: Ack): boolean {
   const { failed } = one;
   if (failed == null || releaseAt(level, failed) !== state.release || isRunning({ level, state }, one)) return false;
-  return !isEntangled({ level, state }, one) && !needsRestart(failed.error);
+  return !isEntangled({ level, state }, one) && failed.needsRestart !== true;
 }
 
 /**

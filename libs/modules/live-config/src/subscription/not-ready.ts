@@ -1,9 +1,8 @@
 /** Why a subscriber has no configuration to start with, in words. */
 import { CallTimeoutError, type UnreachedServer } from '@corral/client';
-import { isKeyMissingText } from '../values/encryption/encrypted-value.js';
+import type { SubscriptionFailure } from '../records/types.js';
 import { ConfigNotReadyError } from '../values/errors.js';
 import { describeScope, type Scope } from '../values/names.js';
-import type { SubscriptionFailure } from './types.js';
 
 /** No release was acceptable. `rejections` begins with the current one. */
 export function startRejected(scope: Scope, rejections: readonly SubscriptionFailure[]): ConfigNotReadyError {
@@ -13,15 +12,14 @@ export function startRejected(scope: Scope, rejections: readonly SubscriptionFai
     releasesByError.set(rejection.error, [...releases, describeReleases(rejection)]);
   }
   const reasons = [...releasesByError].map(([error, releases]) => `${releases.join(', ')}: ${error}`);
-  const remedy = isKeyMissingText(rejections[0]?.error ?? '')
-    ? 'Pass a key ring with that key in the option keys'
-    : 'Publish a valid one';
+  const remedy =
+    rejections[0]?.keyMissing === true ? 'Pass a key ring with that key in the option keys' : 'Publish a valid one';
   return new ConfigNotReadyError(
     `no configuration of ${describeScope(scope)} is acceptable: ${reasons.join('; ')}. ${remedy}`,
   );
 }
 
-function describeReleases({ release, defaultsRelease }: Omit<SubscriptionFailure, 'error'>): string {
+function describeReleases({ release, defaultsRelease }: SubscriptionFailure): string {
   const own = release === 0 ? 'no release yet' : `release ${release}`;
   return defaultsRelease === 0 ? own : `${own}, defaults ${defaultsRelease}`;
 }

@@ -1,11 +1,12 @@
 /** The interface between the rules of a subscription and the source of its releases, which is the ensemble or the platforms. */
 import type { ReleaseNumbers, Remarks } from '../records/acknowledgement.js';
+import type { SubscriptionFailure } from '../records/types.js';
 import type { RequestCounter } from '../rollout/requests/request-counter.js';
 import type { Declaration } from '../values/keys/declaration.js';
 import type { SubscriberCallbacks } from './applying/subscriber-callbacks.js';
 import type { SavedState } from './snapshots/local-copy.js';
 import type { Origin, SubscriberState } from './snapshots/snapshot.js';
-import type { ConfigSnapshot, SubscriptionFailure } from './types.js';
+import type { ConfigSnapshot } from './types.js';
 
 /**
  * The releases to take, if any are acceptable, and those that were rejected on the way. The wanted releases come first among the

@@ -7,8 +7,9 @@
  */
 import { isSame, NO_RELEASE, type ReleaseNumbers, type Remarks } from '../records/acknowledgement.js';
 import type { Reservations } from '../records/needs-restart.js';
+import type { SubscriptionFailure } from '../records/types.js';
 import type { SubscriberStatus } from './release-source.js';
-import type { ConfigSnapshot, SubscriptionFailure } from './types.js';
+import type { ConfigSnapshot } from './types.js';
 
 /** The snapshot that the program runs, which its handlers have accepted. */
 export interface InForce {
@@ -197,7 +198,7 @@ export function deriveStatus(
   const { countProblem, countsRequests, declaration, validates } = program;
   return {
     running,
-    failure: state.failure ?? (restartReason === undefined ? undefined : { ...numbers!, error: restartReason }),
+    failure: state.failure ?? (restartReason && { ...numbers!, ...restartReason }),
     retracted,
     replaced,
     isStarting: health === 'starting' && replaced === undefined,

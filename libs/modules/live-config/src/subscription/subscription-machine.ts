@@ -14,9 +14,10 @@ import { Backoff, messageOf } from '@corral/primitives';
 import { keepTrying, pauseUnlessAborted } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import { cutError } from '../records/ack.js';
-import { NO_RELEASE, type ReleaseNumbers } from '../records/acknowledgement.js';
+import { NO_RELEASE, rejectionFor, type ReleaseNumbers } from '../records/acknowledgement.js';
 import type { Reservations } from '../records/needs-restart.js';
 import type { RequestOutcome } from '../records/request-outcome.js';
+import type { SubscriptionFailure } from '../records/types.js';
 import { RequestCounter } from '../rollout/requests/request-counter.js';
 import { isSignal, JOB_PREFIX } from '../rollout/routes/histogram.js';
 import type { Declaration } from '../values/keys/declaration.js';
@@ -40,7 +41,7 @@ import {
   transition,
 } from './state.js';
 import type { SubscriptionSettings } from './subscription-settings.js';
-import type { CloseOptions, ConfigSnapshot, SubscriptionFailure } from './types.js';
+import type { CloseOptions, ConfigSnapshot } from './types.js';
 
 const RETRY_LIMITS = { minMs: 500, maxMs: 30_000 };
 const LOCAL_COPY_AFTER_MS = 3000;
@@ -305,8 +306,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#schedule.want();
   }
 
-  unreadable(cause?: unknown, numbers: ReleaseNumbers = NO_RELEASE): void {
-    if (cause !== undefined) this.#fail(numbers, cause);
+  unreadable(cause?: unknown, { defaultsRelease, release }: ReleaseNumbers = NO_RELEASE): void {
+    if (cause !== undefined) this.#fail({ release, defaultsRelease, ...rejectionFor(cause) });
     if (this.current === undefined) void this.#useLocalCopy();
   }
 
@@ -377,7 +378,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     if (isStillRejected) void this.#defer(releases, isStillRejected);
     if (accepted !== undefined) return this.#accept(accepted, rejections);
     if (rejected === undefined) return;
-    this.#fail(rejected, rejected.error);
+    this.#fail(rejected);
     if (this.current === undefined) void this.#endStart(rejections, releases);
   }
 
@@ -434,7 +435,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       const failure = { release: snapshot.release, defaultsRelease: snapshot.defaultsRelease, error };
       const [newest = failure] = rejections;
       if (rejections.length === 0) this.#dispatch({ kind: 'harmed', numbers: failure });
-      this.#fail(newest, newest.error);
+      this.#fail(newest);
       if (this.current !== undefined) return false;
       if (rejections.length > 0 || !(snapshot.isCandidate || (await this.source.isCandidate(snapshot)))) {
         void this.#endStart([...rejections, failure], judged);
@@ -499,13 +500,17 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       const again = await this.listeners.tell(previous, snapshot);
       const restoring =
         again === undefined || again === error ? '' : `; restoring release ${previous.release} failed too: ${again}`;
-      this.#fail(numbers, `a handler failed: ${await this.conceal(error + restoring, snapshot, previous)}`);
+      this.#fail({
+        ...numbers,
+        error: `a handler failed: ${await this.conceal(error + restoring, snapshot, previous)}`,
+      });
       return false;
     }
     // The source may have answered while the handlers of the local copy ran.
     if (this.current !== snapshot) return false;
     if (previous !== undefined) this.#show(snapshot, rejected);
-    if (error !== undefined) this.#fail(numbers, `a handler failed: ${await this.conceal(error, snapshot)}`);
+    if (error !== undefined)
+      this.#fail({ ...numbers, error: `a handler failed: ${await this.conceal(error, snapshot)}` });
     else if (snapshot.source === 'ensemble') this.source.report();
     return error === undefined;
   }
@@ -518,15 +523,15 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.stream.push(snapshot);
   }
 
-  #fail({ release, defaultsRelease }: ReleaseNumbers, cause: unknown): void {
-    const failure = { release, defaultsRelease, error: messageOf(cause) };
+  #fail(failure: SubscriptionFailure): void {
     this.#dispatch({ kind: 'failed', failure });
     this.#logRejected(failure, this.current);
     this.source.report();
   }
 
-  #logRejected(rejected: SubscriptionFailure, running: ConfigSnapshot | undefined): void {
-    this.#settings.logger('warn', 'rejected configuration release', { ...rejected, running: running?.release });
+  #logRejected({ defaultsRelease, error, release }: SubscriptionFailure, running: ConfigSnapshot | undefined): void {
+    const fields = { release, defaultsRelease, error, running: running?.release };
+    this.#settings.logger('warn', 'rejected configuration release', fields);
   }
 
   #useLocalCopy(): Promise<void> {

@@ -1,4 +1,4 @@
-import type { ApplyOutcome } from '@corral/live-config';
+import type { ApplyOutcome, RejectionReason } from '@corral/live-config';
 import { withdrawalOf } from '@corral/live-config/internal';
 import { Backoff, messageOf } from '@corral/primitives';
 import { Environment, type Stagger } from '@corral/sdk/internal';
@@ -57,7 +57,7 @@ export class Delivery implements ReleaseTarget {
   readonly #reloader: Reloader;
   readonly #environment = new Environment(process.env);
   /** Why the release in force does not count as applied: it has changed a variable that the environment hides. */
-  hiddenChange: string | undefined;
+  hiddenChange: RejectionReason | undefined;
   /** The release and variables with which the program runs. They are absent before its start. */
   #current: { readonly release: Release; readonly variables: Variables } | undefined;
   /** Whether the program is known to have loaded the files in place. */

@@ -1,4 +1,4 @@
-import type { ConfigSnapshot, ConfigTree, SnapshotValidator } from '@corral/live-config';
+import type { ConfigSnapshot, ConfigTree, RejectionReason, SnapshotValidator } from '@corral/live-config';
 import { type Reservations, restartReason, valueAt } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
@@ -24,7 +24,7 @@ export interface PendingRestartParts {
 interface Split {
   readonly view: ConfigSnapshot;
   readonly waiting: readonly TreeChange[];
-  readonly restartReason: string | undefined;
+  readonly restartReason: RejectionReason | undefined;
 }
 
 const nameOf = ({ keys }: TreeChange): string => keys.join('.');
@@ -95,7 +95,7 @@ export class PendingRestart {
   }
 
   /** A release that changes nothing comes from a command that was run again, which must get the same answer. */
-  #hiddenChange(release: ConfigSnapshot): string | undefined {
+  #hiddenChange(release: ConfigSnapshot): RejectionReason | undefined {
     const last = this.#source?.current;
     if (this.#parts.variables === undefined || last === undefined) return undefined;
     if (isDeepStrictEqual(release.values, last.values)) return this.#splits.get(last)?.restartReason;

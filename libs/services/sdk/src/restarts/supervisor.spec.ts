@@ -1,5 +1,5 @@
 import type { ConfigSnapshot, SubscribeOptions } from '@corral/live-config';
-import { ReleaseWithdrawnError, type Reservations } from '@corral/live-config/internal';
+import { ReleaseWithdrawnError, type Reservations, restartReason } from '@corral/live-config/internal';
 import { HostClock } from '@corral/timing';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import type { ChildProcess } from 'node:child_process';
@@ -44,7 +44,7 @@ class FakeChild extends EventEmitter {
   }
 
   send({ corral, id }: Message): void {
-    const verdict = this.#hasRelease ? { isRestartPending: true, restartReason: 'needs a restart' } : {};
+    const verdict = this.#hasRelease ? { isRestartPending: true, restartReason: restartReason(['VALUE']) } : {};
     this.#hasRelease = true;
     setTimeout(() => this.tell({ corral: 'answer', id, body: corral === 'status' ? this.status : verdict }), 1);
   }
@@ -219,7 +219,7 @@ it('restarts a drained replica only when it is enabled', async () => {
   own.status = 'DRAINING';
   void release({ PASS: 'new' });
   await pass(MINUTE_MS);
-  expect([starts(), state.reservations.restartReason]).toEqual([['old'], expect.stringContaining('enable')]);
+  expect([starts(), state.reservations.restartReason?.error]).toEqual([['old'], expect.stringContaining('enable')]);
   own.status = 'UP';
   await pass(10_000);
   expect(starts()).toEqual(['old', 'new']);

@@ -119,7 +119,8 @@ export class Supervisor {
     const obstacle = await this.#restartInTurn(release, superseded);
     if (obstacle === undefined) return void this.#reservations.set(release, { restartReason: hidden });
     if (superseded.aborted) return;
-    const restartReason = verdict.restartReason && `${verdict.restartReason}, and ${obstacle}`;
+    const { restartReason: reason } = verdict;
+    const restartReason = reason && { ...reason, error: `${reason.error}, and ${obstacle}` };
     this.#reservations.set(release, { ...verdict, restartReason });
     this.#cancelRetry = this.#own.connection.clock.every(RETRY_MS, () => {
       void this.#obstacle().then((still) => still ?? this.#subscription?.applyAgain());

@@ -1,4 +1,4 @@
-import type { ConfigTree } from '@corral/live-config';
+import type { ConfigTree, RejectionReason } from '@corral/live-config';
 import { hiddenReason } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
 
@@ -59,7 +59,7 @@ export class Environment {
   }
 
   /** Returns why a release is not applied, if it changes a variable that the environment hides. */
-  hiddenChange(before: Variables, after: Variables): string | undefined {
+  hiddenChange(before: Variables, after: Variables): RejectionReason | undefined {
     const names = this.#hidden(after).filter((name) => before[name] !== after[name]);
     return names.length === 0 ? undefined : hiddenReason(names);
   }

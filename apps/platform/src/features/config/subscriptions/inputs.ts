@@ -20,7 +20,7 @@ import {
   TextMapField,
   TextsField,
 } from '@corral/api/internal';
-import { CLASS_COUNT, limits, ROUTE_LENGTH_MAX, ROUTES_MAX } from '@corral/live-config/internal';
+import { CLASS_COUNT, limits, ROUTE_LENGTH_MAX, ROUTES_MAX, WAITING_KEYS } from '@corral/live-config/internal';
 
 /** The query that describes the instance whose configuration is read. */
 export class EffectiveQuery extends LongPollQuery {
@@ -304,6 +304,22 @@ export class AcknowledgementDto {
     optional: true,
   })
   readonly harmful?: boolean;
+
+  @FlagField({
+    description: 'With error: the process cannot apply the release while it runs, which does not count against it',
+    optional: true,
+  })
+  readonly needsRestart?: boolean;
+
+  @TextsField({
+    description: 'With needsRestart: the keys, sections or variables whose new values a restart would apply',
+    optional: true,
+    ...WAITING_KEYS,
+  })
+  readonly waitingKeys?: string[];
+
+  @FlagField({ description: 'With error: the process lacks the key that has encrypted a value', optional: true })
+  readonly keyMissing?: boolean;
 
   @FlagField({
     description: 'The release that it runs is only delivered: its program has given no evidence of loading it',

@@ -5,7 +5,6 @@ import {
   type CurrentReleases,
   type InstanceChoice,
   type InstanceIdentity,
-  isKeyMissingText,
 } from '@corral/live-config/internal';
 import { Listeners } from '@corral/primitives';
 import type { ConfigListener, ServedConfig } from '@corral/serving';
@@ -125,9 +124,10 @@ export class SubscribedFeed extends ConfigFeed implements ConfigListener {
   }
 
   #problem(): ProblemError | undefined {
-    const reason = this.#config.failure ?? this.#config.damage;
+    const { damage, failure } = this.#config;
+    const reason = failure?.error ?? damage;
     if (reason === undefined) return undefined;
-    if (!isKeyMissingText(reason))
+    if (failure?.keyMissing !== true)
       return new ProblemError('ensemble-refused', `the configuration cannot be read: ${reason}`);
     const remedy = 'give the platform the key that encrypted it, in platform.config.keyFile or CORRAL_CONFIG_KEYS';
     return new ProblemError('key-missing', `the configuration cannot be decrypted: ${reason}; ${remedy}`);

@@ -3,6 +3,7 @@ import type {
   CloseOptions,
   ConfigSnapshot,
   KeyRing,
+  RejectionReason,
   RequestOutcome,
   SubscriptionFailure,
 } from '@corral/live-config';
@@ -80,7 +81,7 @@ export interface ConfigSubscriptionHandle extends AsyncDisposable {
   /** Says why the process cannot count its requests, which plans and outcomes then show. `undefined` says that it can again. */
   setCountProblem?(problem: string | undefined): void;
   /** Lets the process say that it runs a release, but cannot use all of its values. @hidden */
-  setReservations?(reservationsOf: () => { readonly restartReason?: string | undefined }): void;
+  setReservations?(reservationsOf: () => { readonly restartReason?: RejectionReason | undefined }): void;
   /** Whether a gate is reading the counts now. A process that has to fetch its counts should then do so every second. */
   readonly isAskedForCounts?: boolean;
   /** Validates the newest release again, if `validate` has rejected it. Call it when the cause may have passed. */

@@ -182,7 +182,7 @@ it('shows the stages of a proposal, and keeps its source through the approval', 
 });
 
 it('recognizes a key that waits for a restart by its section or its variable', () => {
-  const waits = restartTestOf([restartReason(['DB_POOL_SIZE', 'server']), 'other is invalid']);
+  const waits = restartTestOf([restartReason(['DB_POOL_SIZE', 'server']), { error: 'other is invalid' }]);
   expect(['db.poolSize', 'server.port', 'db.host', 'other'].map(waits)).toEqual([true, true, false, false]);
 });
 

@@ -82,7 +82,7 @@ export class ConfigKeys {
       throw error;
     });
     const subscribers = await this.#in.subscribers.list(scope, signal);
-    const awaitsRestart = restartTestOf(subscribers.flatMap(({ failed }) => failed?.error ?? []));
+    const awaitsRestart = restartTestOf(subscribers.flatMap(({ failed }) => failed ?? []));
     const documents = levels.flatMap(({ record }) => record.documents);
     const declared = await this.#in.subscribers.declaredKeys(scope, signal);
     const describe = await this.#describer(scope, levels, signal);

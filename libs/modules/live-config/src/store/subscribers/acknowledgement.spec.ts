@@ -71,4 +71,30 @@ describe('acknowledgements', () => {
     const long = encodeAck({ ...data, failed: { release: 4, defaultsRelease: 1, error: 'x'.repeat(5000) } });
     expect(long.length).toBeLessThan(1200);
   });
+
+  const numbers = { release: 4, defaultsRelease: 1 };
+  const readBack = (reason: object): unknown =>
+    decodeAck('cart-1', Buffer.from(JSON.stringify({ failed: { ...numbers, ...reason } }))).failed;
+
+  it.each([
+    ['needs a restart to apply DB_PORT, jwt', { needsRestart: true, waitingKeys: ['DB_PORT', 'jwt'] }],
+    ['needs a restart to apply A, and no other replica serves', { needsRestart: true, waitingKeys: ['A'] }],
+    ['needs a restart without A in its environment, which wins over the release', { needsRestart: true }],
+    ['shop/cart needs the key "b", which is not in the key ring', { keyMissing: true }],
+    [
+      'a: the key differs from the one that encrypted the value, or the value was moved or changed',
+      { keyMissing: true },
+    ],
+    ['port must be a number', {}],
+  ])('get their fields from the text in the format of 0.6.0: %s', (error, fields) => {
+    expect(readBack({ error })).toEqual({ ...numbers, error, ...fields });
+  });
+
+  it('carry the wait for a restart in fields, whatever their text, and drop names that are no texts', () => {
+    const failed = { ...numbers, error: 'later', needsRestart: true, waitingKeys: ['a, b'] };
+    const ack = decodeAck('cart-1', Buffer.from(encodeAck({ release: 3, defaultsRelease: 1, labels: {}, failed })));
+    expect(ack.failed).toEqual(failed);
+    expect(reportOf(scope, 4, [ack], 1).summary).toMatch(/; cart-1 later$/);
+    expect(readBack({ ...failed, waitingKeys: [7] })).toEqual({ ...failed, waitingKeys: undefined });
+  });
 });

@@ -1,8 +1,6 @@
 import type { Ack } from '../../records/ack.js';
-import { needsRestart } from '../../records/needs-restart.js';
-import type { AcknowledgementReport, SubscriberInfo } from '../../records/types.js';
+import type { AcknowledgementReport, RejectingSubscriber, SubscriberInfo } from '../../records/types.js';
 import { deliveredInWords, listed } from '../../rollout/rollout-evidence.js';
-import { isKeyMissingText } from '../../values/encryption/encrypted-value.js';
 import { unreadInWords } from '../../values/keys/declared-keys.js';
 import { describeScope, type Scope } from '../../values/names.js';
 import type { Withdrawals } from '../../znodes/withdrawals.js';
@@ -45,14 +43,15 @@ export function reportOf(
   let superseded = 0;
   const delivered: string[] = [];
   const lagging: string[] = [];
-  const failed: { instanceId: string; error: string }[] = [];
+  const failed: RejectingSubscriber[] = [];
   for (const subscriber of subscribers) {
     const answer = answerOf(subscriber, scope, release, withdrawals);
     if (answer === 'lagging') lagging.push(subscriber.instanceId);
     if (answer === 'acknowledged' && subscriber.unconfirmed === true) delivered.push(subscriber.instanceId);
     if (answer === 'superseded') superseded += 1;
     if (answer !== 'failed') continue;
-    failed.push({ instanceId: subscriber.instanceId, error: subscriber.failed!.error });
+    const { release: _release, defaultsRelease: _defaultsRelease, ...rejection } = subscriber.failed!;
+    failed.push({ instanceId: subscriber.instanceId, ...rejection });
     if (releaseOf(scope, subscriber) < release) rollbackTo = Math.max(rollbackTo, releaseOf(scope, subscriber));
   }
   const acknowledged = subscribers.length - lagging.length - failed.length - superseded;
@@ -67,11 +66,11 @@ export function reportOf(
     parts.push(`an earlier change still needs a restart of ${listed(pending.map(({ instanceId }) => instanceId))}`);
   if (superseded > 0) parts.push(`${superseded} run a later release`);
   if (lagging.length > 0) parts.push(`no answer from ${listed(lagging)}`);
-  if (failed.length > 0 && failed.every(({ error }) => needsRestart(error))) {
+  if (failed.length > 0 && failed.every(({ needsRestart }) => needsRestart === true)) {
     parts.push(listed(failed.map(({ instanceId, error }) => `${instanceId} ${error}`)));
   } else if (failed.length > 0) {
     parts.push(`rejected by ${listed(failed.map(({ instanceId, error }) => `${instanceId} (${error})`))}`);
-    const remedy = failed.every(({ error }) => isKeyMissingText(error))
+    const remedy = failed.every(({ keyMissing }) => keyMissing === true)
       ? 'give them the key'
       : 'publish a valid release';
     parts.push(`${remedy}${rollbackTo === 0 ? '' : `, or roll back to release ${rollbackTo}`}`);

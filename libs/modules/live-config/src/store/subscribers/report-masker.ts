@@ -55,8 +55,11 @@ export class ReportMasker {
     const { failed } = ack;
     // Other programs may write an acknowledgement.
     if (typeof failed?.error !== 'string') return ack;
-    const error = await this.mask(failed.error, { scope, releases: [failed, ack] }, signal);
-    return { ...ack, failed: { ...failed, error } };
+    const mask = (text: string): Promise<string> => this.mask(text, { scope, releases: [failed, ack] }, signal);
+    const error = await mask(failed.error);
+    // The names may have been read from the text, so they can hold a secret as well.
+    const names = failed.waitingKeys && { waitingKeys: await Promise.all(failed.waitingKeys.map(mask)) };
+    return { ...ack, failed: { ...failed, error, ...names } };
   }
 
   async #ofRelease(scope: Scope, release: number, signal: AbortSignal | undefined): Promise<readonly string[]> {

@@ -1,7 +1,6 @@
 import { ErrorCode } from '@corral/model';
 import type { Ack } from '../../records/ack.js';
 import { isSame, type ReleaseNumbers } from '../../records/acknowledgement.js';
-import { needsRestart } from '../../records/needs-restart.js';
 import { ackName, partsOfAckName } from '../../records/paths.js';
 import { childrenOf, type ConfigClient, hasCode, withSignal } from '../../znodes/client-port.js';
 import { readAcks } from '../../znodes/read-acks.js';
@@ -92,7 +91,7 @@ export class Peers {
       for (const ack of acks.values()) {
         if (!isServing(ack)) continue;
         if (isSame(ack, wanted)) return [];
-        if (ack.failed != null && isSame(ack.failed, wanted) && !needsRestart(ack.failed.error)) rejecting.push(ack);
+        if (ack.failed != null && isSame(ack.failed, wanted) && ack.failed.needsRestart !== true) rejecting.push(ack);
       }
     }
     return rejecting;

@@ -1,6 +1,6 @@
-import { messageOf } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
-import type { ReleaseNumbers } from '../../records/acknowledgement.js';
+import { rejectionFor, type ReleaseNumbers } from '../../records/acknowledgement.js';
+import type { SubscriptionFailure } from '../../records/types.js';
 import type { Level } from '../../rollout/trials.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { limits } from '../../values/limits.js';
@@ -16,7 +16,7 @@ import {
   type SubscriberState,
   withSecretsAhead,
 } from '../snapshots/snapshot.js';
-import type { ConfigSnapshot, SnapshotSource, SubscriptionFailure } from '../types.js';
+import type { ConfigSnapshot, SnapshotSource } from '../types.js';
 import type { Objection, Peers } from './peers.js';
 import { type CurrentReleases, knownState, loadState, type Releases } from './release-loader.js';
 
@@ -161,7 +161,7 @@ export class ReleaseChooser {
       return await this.#accepted(current, releases, rejections);
     } catch (error) {
       if (this.#in.signal.aborted || isConnectionLost(error)) throw error;
-      rejections.push({ ...numbersOf(releases), error: messageOf(error) });
+      rejections.push({ ...numbersOf(releases), ...rejectionFor(error) });
       return undefined;
     }
   }
@@ -192,14 +192,14 @@ export class ReleaseChooser {
     try {
       return { releases, state, snapshot: await this.snapshot(state, { source }) };
     } catch (error) {
-      rejections.push({ ...numbersOf(releases), error: messageOf(error) });
+      rejections.push({ ...numbersOf(releases), ...rejectionFor(error) });
       return undefined;
     }
   }
 }
 
 /** Returns the numbers of a pair of releases, with 0 for a level that has none. */
-export function numbersOf({ own, defaults }: Releases): Omit<SubscriptionFailure, 'error'> {
+export function numbersOf({ own, defaults }: Releases): ReleaseNumbers {
   return { release: own?.release ?? 0, defaultsRelease: defaults?.release ?? 0 };
 }
 

@@ -5,7 +5,6 @@ import { messageOf } from '@corral/primitives';
 import { pauseUnlessAborted } from '@corral/timing';
 import { type AckDetails, cutError } from '../../records/ack.js';
 import { NO_RELEASE, type ReleaseNumbers, toDetails } from '../../records/acknowledgement.js';
-import { needsRestart } from '../../records/needs-restart.js';
 import { ackName } from '../../records/paths.js';
 import type { InstanceIdentity } from '../../records/rollout-spec.js';
 import type { Removal } from '../../records/types.js';
@@ -342,7 +341,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
       signal: this.#subscriber.closed,
       validate: (state) => this.#chooser.snapshot(state, { source: 'ensemble' }),
       answer: (id, error) => {
-        this.#preflight = { id, error: error === undefined || needsRestart(error) ? undefined : cutError(error) };
+        this.#preflight = { id, error: error && cutError(error) };
         // The answer must not be the first report, which would make an instance known before it has chosen its release.
         if (!this.#subscriber.status.hasJudged) return;
         this.report();
