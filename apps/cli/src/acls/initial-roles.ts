@@ -6,8 +6,6 @@ import { readTextFile } from '../read-text-file.js';
 import { readAccessFile } from './access-file.js';
 import { closeNewTree } from './change-acls.js';
 
-const RETRY_MS = 250;
-
 /** Lets a member close its tree as soon as its ensemble has a quorum. The files are read at once. @throws ConfigurationError, CommandFailedError */
 export function withInitialRoles(
   { initialRolesAuthFile, initialRolesFile }: CoordinatorConfig,
@@ -22,7 +20,7 @@ export function withInitialRoles(
     const stop = new AbortController();
     const log = (error: unknown): void =>
       logger('warn', 'failed to apply the initial roles, will retry', { cause: describeError(error) });
-    const closing = keepTrying({ timers: HostClock.system, signal: stop.signal, pauseMs: RETRY_MS, log }, async () => {
+    const closing = keepTrying({ timers: HostClock.system, signal: stop.signal, pauseMs: 250, log }, async () => {
       await client.connected({ signal: stop.signal });
       if (await closeNewTree(client, roles)) logger('info', 'closed the tree with the initial roles');
     }).finally(() => client.close());

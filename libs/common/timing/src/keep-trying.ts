@@ -2,14 +2,15 @@ import { backoffMs, describeError } from '@corral/primitives';
 import { pauseUnlessAborted } from './on-abort.js';
 import type { Timers } from './timers.js';
 
+const PAUSE_MS = 1000;
 const REPEATED_LOG_INTERVAL_MS = 60_000;
 
 export interface RetryPolicy {
   readonly timers: Timers;
   /** Ends the retries. A failure after the signal has aborted is neither logged nor thrown. */
   readonly signal?: AbortSignal | undefined;
-  /** The pause after the first failure. */
-  readonly pauseMs: number;
+  /** The pause after the first failure. Default: 1 s. */
+  readonly pauseMs?: number;
   /**
    * The pause doubles up to this limit, and returns to `pauseMs` after an attempt that has lasted longer than the limit. By default the
    * pause does not grow, which is right wherever a lease, a failover or a recovery waits for the next attempt.
@@ -27,7 +28,7 @@ export interface RetryPolicy {
 
 /** Repeats background work until it succeeds, fails with a final error, or the signal aborts. @throws what `onFailure` throws */
 export async function keepTrying(policy: RetryPolicy, attempt: () => Promise<unknown>): Promise<void> {
-  const { pauseMs: minMs, pauseMsMax: maxMs = minMs, signal, timers } = policy;
+  const { pauseMs: minMs = PAUSE_MS, pauseMsMax: maxMs = minMs, signal, timers } = policy;
   const isAborted = (): boolean => signal?.aborted === true;
   let logged: { readonly cause: string; readonly atMs: number } | undefined;
   for (let doublings = 0; !isAborted(); doublings += 1) {

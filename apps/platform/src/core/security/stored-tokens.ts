@@ -21,7 +21,6 @@ const TOKENS_PATH = '/corral/tokens';
 const RECORD_BYTES_MAX = 900_000;
 /** An expired token stays listed for this long, so that an operator can see why a program is refused, and rotate its token. */
 const EXPIRED_RETAINED_MS = 30 * 86_400_000;
-const RETRY_MS = 5000;
 const LOOKUP_MS_MAX = 2000;
 
 /** A token as the cluster stores it. */
@@ -65,7 +64,7 @@ export class StoredTokens {
     const retries: RetryPolicy = {
       timers: ensemble.clock,
       signal,
-      pauseMs: RETRY_MS,
+      pauseMs: 5000,
       isEndless: true,
       log: (error) =>
         this.#logger('error', 'failed to read the stored tokens; the known ones stay', { cause: describeError(error) }),

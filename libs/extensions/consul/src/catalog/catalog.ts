@@ -15,7 +15,6 @@ import { compare, groupInstances, type HealthRow, healthRow } from './rows.js';
 
 /** Platforms use the default root of `Failover`. */
 const ROOT = '/failover';
-const RETRY_MS = 5_000;
 
 /** Follows every failover group, and reports each as a list of instances. */
 class AllGroups {
@@ -74,7 +73,7 @@ class AllGroups {
     const retries: RetryPolicy = {
       timers: this.ensemble.clock.background,
       signal,
-      pauseMs: RETRY_MS,
+      pauseMs: 5000,
       isEndless: true,
       log: (err) => this.log.warn({ err }, 'failed to watch failover groups'),
     };

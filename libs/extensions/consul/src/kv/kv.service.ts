@@ -19,8 +19,6 @@ import { type Poll, PollingSubscribers } from './polling-subscribers.js';
 import { masksSecrets, ReleaseLoader } from './release-loader.js';
 import { ScopeTree, type VersionedScope } from './scope-tree.js';
 
-const RETRY_MS = 1_000;
-
 /** Holds the keys of one scope, at the release that a feed shows. */
 class ApplicationView {
   readonly changes = new ChangeSignal();
@@ -77,7 +75,7 @@ class ApplicationView {
     this.#following?.abort('replaced');
     const { signal } = (this.#following = new AbortController());
     const timers = this.ensemble.clock.background;
-    void keepTrying({ timers, signal, pauseMs: RETRY_MS, isFinal: () => this.#hasEnded }, this.#update);
+    void keepTrying({ timers, signal, isFinal: () => this.#hasEnded }, this.#update);
   }
 
   readonly #update = sharedBarrier(async () => {

@@ -11,7 +11,6 @@ import type { XdsPlatform } from '../platform.js';
 import type { ProxySecrets } from './proxy-secrets.js';
 import type { Proxy } from './proxy.js';
 
-const RETRY_MS = 2_000;
 /** An error that a proxy reports is truncated to this length. */
 const ERROR_LENGTH_MAX = 1_000;
 
@@ -79,7 +78,7 @@ export class ProxySubscriber {
     this.#subscription = subscription;
     this.#hosted = hosted;
     this.#platform = platform;
-    this.#retries = { timers: platform.ensemble.clock, signal: this.#end.signal, pauseMs: RETRY_MS };
+    this.#retries = { timers: platform.ensemble.clock, signal: this.#end.signal, pauseMs: 2000 };
   }
 
   /**

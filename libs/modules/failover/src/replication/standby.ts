@@ -15,7 +15,6 @@ import { type ReplicaContext, REPORT_INTERVAL_MS, UnresponsiveError } from './re
 import { RequestInbox, reseed, restart } from './reseed.js';
 import { watchDatabase } from './watch.js';
 
-const RETRY_MS = 1000;
 const PROMISE_POLL_MS = 50;
 const DELAY_POLL_MS = 100;
 /** A standby that receives nothing for this long rejoins, because the active may have discarded the data that it needs. */
@@ -244,7 +243,6 @@ export class Standby {
     const retries: RetryPolicy = {
       timers: context.client.lifetime.timers,
       signal,
-      pauseMs: RETRY_MS,
       log: (cause) => context.log('error', `failed to ${action}`, { error: describeError(cause) }),
       onFailure: (cause) => {
         this.#hasFailedToFollow = action !== 'detach' && !(cause instanceof UnresponsiveError);

@@ -22,7 +22,6 @@ const PROMISE_SHARE = 0.75;
 /** The standbys' replies renew the lease for this part of the session timeout, so that a primary that is cut off from everything stops before its session ends. */
 const REPLY_SHARE = 0.75;
 const PROMISES_PER_TIMEOUT = 8;
-const RETRY_MS = 1000;
 
 /** The ensemble keeps this session at least until `untilMs`. */
 export interface SessionProof {
@@ -377,7 +376,6 @@ export class Tenure {
     const never = new AbortController().signal;
     const retries: RetryPolicy = {
       timers: context.client.lifetime.timers,
-      pauseMs: RETRY_MS,
       log: (error) => context.log('error', 'failed to demote', { error: describeError(error) }),
       onFailure: (error) => {
         if (mayGiveUp()) throw error;

@@ -10,8 +10,6 @@ import { readDocuments } from '../../znodes/levels.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import type { ScopeState, SubscriberState } from '../snapshots/snapshot.js';
 
-const RETRY_MS = 5000;
-
 export interface PreflightAnswerInputs {
   readonly client: ConfigClient;
   readonly reader: ScopeReader;
@@ -31,7 +29,7 @@ export async function answerPreflights(inputs: PreflightAnswerInputs): Promise<v
   const retries: RetryPolicy = {
     timers: clock,
     signal,
-    pauseMs: RETRY_MS,
+    pauseMs: 5000,
     isFinal: () => client.state === 'closed',
     log: (error) => logger('debug', 'failed to answer preflight', { error: messageOf(error) }),
   };
