@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { isAnswered, judge, type Judgement, parseTraffic } from './open-connections.js';
+import { isAnswered, judge, type Judgement, parseTraffic } from './connection-traffic.js';
 
 /** At a time in seconds, the program receives (`in`) or sends (`out`) some bytes. The drain begins at 0. */
 type Message = readonly [atS: number, direction: 'in' | 'out', bytes: number];
