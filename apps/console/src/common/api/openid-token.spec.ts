@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { renewalDelayMs, tokenOf } from './openid.js';
+import { renewalDelayMs, tokenOf } from './openid-token.js';
 
 const jwt = (claims: object): string => `header.${btoa(JSON.stringify(claims))}.signature`;
 

@@ -4,6 +4,7 @@ import { EditorView } from '@codemirror/view';
 import { basicSetup } from 'codemirror';
 import { useEffect, useRef } from 'react';
 import { lookOf } from './editor-look.js';
+import { lineEndOf } from './line-ends.js';
 import { placeOf, syntaxProblems, type TextFormat } from './locate.js';
 
 /** What is wrong with a value. */
@@ -96,10 +97,4 @@ async function problemsOf(
     message: problem.message,
     severity: 'error',
   }));
-}
-
-/** An editor must give back the line ends that it was given. It shows mixed ones as characters, and edits the others as plain lines. */
-export function lineEndOf(text: string): '\n' | '\r\n' | 'mixed' {
-  if (!text.includes('\r')) return '\n';
-  return /[\r\n]/.test(text.replaceAll('\r\n', '')) ? 'mixed' : '\r\n';
 }

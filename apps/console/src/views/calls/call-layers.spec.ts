@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { around, type Call, layersOf } from './call-map.js';
+import { around, type Call, layersOf } from './call-layers.js';
 
 const callsOf = (text: string): Call[] => text.split(' ').map((pair) => ({ from: pair[0]!, to: pair[1]! }));
 

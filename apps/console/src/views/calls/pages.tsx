@@ -11,7 +11,8 @@ import { RowLink } from '../../common/ui/link.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
-import { around, CallMap } from './call-map.js';
+import { around } from './call-layers.js';
+import { CallMap } from './call-map.js';
 
 /** More boxes are illegible, so a larger map shows the surroundings of one service. */
 const BOXES_MAX = 30;

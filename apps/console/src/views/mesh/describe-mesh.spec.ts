@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { describeProblems, describeRule } from './pages.js';
+import { describeProblems, describeRule } from './describe-mesh.js';
 
 it('groups proxies by their problem, the largest group first', () => {
   const proxy = (id: string, more: object) => ({ id, service: 'shop', hasIdentity: true, release: 1, ...more });

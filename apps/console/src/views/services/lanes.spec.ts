@@ -1,6 +1,6 @@
 import type { InstanceEvent } from '@corral/platform/internal';
 import { describe, expect, it } from '@jest/globals';
-import { lanesOf } from './time-line.js';
+import { lanesOf } from './lanes.js';
 
 const events: readonly InstanceEvent[] = [
   { atMs: 10, id: 'old', state: 'up' },

@@ -1,7 +1,6 @@
-import type { InstanceEvent, InstanceEvents, InstanceState } from '@corral/platform/internal';
+import type { InstanceEvents } from '@corral/platform/internal';
 import { path } from '../../common/api/request.js';
 import { useAnswer } from '../../common/api/use-answer.js';
-import { groupBy } from '../../common/group-by.js';
 import { INSTANCE_STATES } from '../../common/registry/instance-state.js';
 import { useNowMs } from '../../common/ui/ago.js';
 import { Card } from '../../common/ui/card.js';
@@ -10,6 +9,7 @@ import { RowButton } from '../../common/ui/link.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
 import { shortenIds } from '../../common/ui/words.js';
 import type { Instances } from './instances.js';
+import { lanesOf } from './lanes.js';
 import { MINUTE_MS, MINUTES } from './periods.js';
 
 const LANES_MAX = 12;
@@ -64,32 +64,4 @@ function LaneName({
       {shortenIds(id)}
     </RowButton>
   );
-}
-
-/** A time in which an instance had one state. */
-interface Span {
-  readonly state: InstanceState;
-  readonly fromMs: number;
-  readonly toMs: number;
-}
-
-/** An instance in the time line. */
-interface Lane {
-  readonly id: string;
-  readonly spans: readonly Span[];
-  /** When it last changed within the time that is shown; 0: it did not. */
-  readonly changedAtMs: number;
-}
-
-/** The instances that were there between two moments, those that changed last first. The events are in their order. */
-export function lanesOf(events: readonly InstanceEvent[], fromMs: number, toMs: number): readonly Lane[] {
-  const lanes = [...groupBy(events, ({ id }) => id)].map(([id, own]): Lane => {
-    const spans = own.flatMap(({ atMs, state }, i): Span[] => {
-      const endMs = Math.min(own[i + 1]?.atMs ?? toMs, toMs);
-      return state === 'gone' || endMs <= fromMs ? [] : [{ state, fromMs: Math.max(atMs, fromMs), toMs: endMs }];
-    });
-    const lastMs = own.at(-1)?.atMs ?? 0;
-    return { id, spans, changedAtMs: lastMs > fromMs ? lastMs : 0 };
-  });
-  return lanes.filter(({ spans }) => spans.length > 0).sort((a, b) => b.changedAtMs - a.changedAtMs);
 }

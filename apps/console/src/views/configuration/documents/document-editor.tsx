@@ -2,7 +2,7 @@ import type { StoredDocument } from '@corral/live-config/internal';
 import { Alert, Button, Group, Skeleton, Stack, Text } from '@mantine/core';
 import { useCallback, useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
-import { asProblem, type Problem } from '../../../common/api/problem.js';
+import { asProblem } from '../../../common/api/problem.js';
 import { path, request } from '../../../common/api/request.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
@@ -12,6 +12,7 @@ import { ProblemNotice } from '../../../common/ui/problem-notice.js';
 import { ReleaseDiff } from '../history/release-diff.js';
 import { apiOf, type DocumentKey, idOf, type Scope } from '../scope.js';
 import { changesOf, type Draft, isOvertaken, type ListedDocument, useDrafts } from './drafts.js';
+import { valueProblems } from './value-problems.js';
 
 /** A document to be looked at or changed. */
 export interface DocumentEditorProps {
@@ -171,19 +172,4 @@ function DraftConflict({ scope, release, draft, onKeep, onDiscard }: DraftConfli
       </Stack>
     </Alert>
   );
-}
-
-/** What the platform says is wrong with a document, by the values in it. What is about other documents is named. */
-export function valueProblems(
-  { errors, message }: Pick<Problem, 'errors' | 'message'>,
-  document: string,
-): readonly ValueProblem[] {
-  if (errors.length === 0) return [{ pointer: '', message }];
-  return errors.map((error) => {
-    const slash = error.field.indexOf('/');
-    const [name, pointer] = slash < 0 ? [error.field, ''] : [error.field.slice(0, slash), error.field.slice(slash)];
-    // The schema of all documents together is called *.
-    const isHere = name === document || name === '*' || name.startsWith('changes[');
-    return { pointer: isHere ? pointer : '', message: isHere ? error.message : `${name}${pointer} ${error.message}` };
-  });
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { valueProblems } from './document-editor.js';
+import { valueProblems } from './value-problems.js';
 
 describe('what is wrong with a document', () => {
   it('is shown at its value, and what is wrong elsewhere is named', () => {

@@ -12,6 +12,7 @@ import { describeOutcome, releaseOrPropose } from '../approvals/release-or-propo
 import { changesOf, type Draft } from '../documents/drafts.js';
 import { apiOf, idOf, nameOf, type Scope, subjectOf } from '../scope.js';
 import { PlanSummary } from './release-plan.js';
+import { stagesOf } from './stages.js';
 import { ValueChanges } from './value-changes.js';
 
 interface PublishFormProps {
@@ -279,32 +280,4 @@ function PaceInput({
       )}
     </Stack>
   );
-}
-
-/** A stage of a gradual release, as the API takes it. */
-interface Stage {
-  readonly select: { readonly percent: number };
-  readonly soakMs: number;
-  readonly promote: 'auto' | 'manual';
-  /** All go back when an instance refuses the release. */
-  readonly gate: 'applied';
-}
-
-const MINUTE_MS = 60_000;
-
-/** The stages that a person means by `10, 50`; `undefined` when that is no growing list of percentages. */
-export function stagesOf(percents: string, minutes: number, isManual: boolean): readonly Stage[] | undefined {
-  const numbers = percents
-    .split(/[\s,%]+/)
-    .filter(Boolean)
-    .map(Number);
-  const isGrowing = numbers.every((percent, i) => percent > (numbers[i - 1] ?? 0) && percent <= 100);
-  if (numbers.length === 0 || !isGrowing) return undefined;
-  const promote = isManual ? 'manual' : 'auto';
-  return numbers.map((percent) => ({
-    select: { percent },
-    soakMs: Math.round(minutes * MINUTE_MS),
-    promote,
-    gate: 'applied',
-  }));
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { stagesOf } from './publish-form.js';
+import { stagesOf } from './stages.js';
 
 describe('the stages of a gradual release', () => {
   it('are percentages that grow', () => {
