@@ -4,46 +4,30 @@
  * a platform. It validates and applies one release at a time, skips to the newest, keeps the last good one when a newer one is rejected,
  * and starts from the local copy when its source has nothing to offer.
  *
- * `state.ts` has the states and their transitions, and `status.ts` derives the reports from them. This file has the effects. A
- * `ReleaseSource` tells it what to run and reports the outcome: `following/ensemble-source.ts` with znodes, and `PlatformSource` of
- * `@corral/api` over HTTP. Both offer the earlier releases to a start that rejects the newest. `choosing/` decides which release this
- * instance takes, `applying/` calls the program's validators and handlers, `reporting/` writes the acknowledgements, and `snapshots/`
- * builds what the program reads and its local copy.
+ * `state.ts` has the states and their transitions, and `subscription-reporter.ts` holds the state and reports it. This file has the way of
+ * a release: `changed` schedules `#reload`, which has the source choose and validate; `#accept` then puts the choice into effect, through
+ * `#apply` and `#take`. A `ReleaseSource` says what to run and stores the reports: `following/ensemble-source.ts` with znodes, and
+ * `PlatformSource` of `@corral/api` over HTTP. Both offer the earlier releases to a start that rejects the newest. `choosing/` decides which
+ * release this instance takes, `applying/` calls the program's validators and handlers, `reporting/` writes the acknowledgements, and
+ * `snapshots/` builds what the program reads and its local copy.
  */
 import { Backoff, messageOf } from '@corral/primitives';
-import { keepTrying, pauseUnlessAborted } from '@corral/timing';
+import { pauseUnlessAborted } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
-import { cutError } from '../records/ack.js';
 import { NO_RELEASE, rejectionFor, type ReleaseNumbers } from '../records/acknowledgement.js';
-import type { Reservations } from '../records/needs-restart.js';
-import type { RequestOutcome } from '../records/request-outcome.js';
 import type { SubscriptionFailure } from '../records/types.js';
-import { RequestCounter } from '../rollout/requests/request-counter.js';
-import { isSignal, JOB_PREFIX } from '../rollout/routes/histogram.js';
-import type { Declaration } from '../values/keys/declaration.js';
 import { Applier } from './applying/applier.js';
 import { SubscriberCallbacks } from './applying/subscriber-callbacks.js';
 import { ReloadSchedule } from './following/reload-schedule.js';
 import { startRejected } from './not-ready.js';
-import type { Choice, ReleaseSource, Subscriber, SubscriberStatus } from './release-source.js';
+import type { Choice, ReleaseSource, Subscriber } from './release-source.js';
 import { CopyKeeper } from './snapshots/copy-keeper.js';
 import { SnapshotStream } from './snapshots/snapshot-stream.js';
 import { effectiveSnapshot } from './snapshots/snapshot.js';
-import {
-  currentSnapshot,
-  deriveStatus,
-  type InForce,
-  initialState,
-  isSameIfGiven,
-  type ProgramFacts,
-  type SubscriptionEvent,
-  type SubscriptionState,
-  transition,
-} from './state.js';
+import { RETRY_LIMITS, SubscriptionReporter } from './subscription-reporter.js';
 import type { SubscriptionSettings } from './subscription-settings.js';
 import type { CloseOptions, ConfigSnapshot } from './types.js';
 
-const RETRY_LIMITS = { minMs: 500, maxMs: 30_000 };
 const LOCAL_COPY_AFTER_MS = 3000;
 /** How often an instance that skipped a release looks whether the others still reject it. */
 const DEFERRAL_CHECK_MS = 5000;
@@ -56,36 +40,25 @@ type Call = { readonly signal?: AbortSignal | undefined };
 
 /** Validates and applies the releases that a source offers, and reports each outcome to it. */
 export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases> = ReleaseSource<Releases>>
+  extends SubscriptionReporter<Releases>
   implements Subscriber, AsyncDisposable
 {
   readonly source: Source;
   readonly listeners: SubscriberCallbacks;
-  readonly requests: RequestCounter;
   readonly stream = new SnapshotStream();
-  readonly #settings: SubscriptionSettings;
   readonly #schedule: ReloadSchedule;
   readonly #copy: CopyKeeper | undefined;
   readonly #applier: Applier | undefined;
   readonly #backoff: Backoff;
-  readonly #abort = new AbortController();
   readonly #starting = new AbortController();
-  /** Only `#dispatch` replaces the state. Code that continues after an `await` must read it again. */
-  #state: SubscriptionState<Releases>;
-  #program: ProgramFacts;
-  #declaration: Declaration | undefined;
   /** What the last reload set out to take. */
   #judging: Releases | undefined;
-  #reservationsOf: ((snapshot: ConfigSnapshot) => Reservations) | undefined;
   #cancelCopyTimer: (() => void) | undefined;
-  #closing: Promise<void> | undefined;
+  #closed: Promise<void> | undefined;
 
   constructor(settings: SubscriptionSettings, createSource: (subscriber: Subscriber) => Source) {
+    super(settings);
     const { apply, clock, localCopy } = settings;
-    this.#settings = settings;
-    this.#state = initialState(settings.isHealthy !== false);
-    const validates = settings.validates !== false;
-    this.#program = { isBlocked: false, isAlwaysUnconfirmed: false, countsRequests: false, validates };
-    this.requests = new RequestCounter(clock);
     this.#backoff = new Backoff(RETRY_LIMITS, settings.random);
     this.#schedule = new ReloadSchedule(() => this.#inTurn(() => this.#reload()), settings.debounceMs, clock);
     this.listeners = new SubscriberCallbacks(
@@ -97,34 +70,18 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#applier = apply && new Applier(apply);
     if (apply !== undefined) {
       this.listeners.addValidator((next) =>
-        this.#isRefused(next) ? [{ path: '', message: this.#state.refused!.error }] : [],
+        this.isRefused(next) ? [{ path: '', message: this.state.refused!.error }] : [],
       );
     }
     this.#copy =
       localCopy &&
       new CopyKeeper(localCopy, settings, {
         closed: this.closed,
-        isProven: () => this.#state.health !== 'starting' && this.#reservations.isRestartPending !== true,
-        isRefused: (numbers) => this.#isRefused(numbers),
+        isProven: () => this.state.health !== 'starting' && this.reservations.isRestartPending !== true,
+        isRefused: (numbers) => this.isRefused(numbers),
         stable: () => this.source.stable(),
       });
     this.source = createSource(this);
-  }
-
-  get current(): ConfigSnapshot | undefined {
-    return currentSnapshot(this.#state);
-  }
-
-  get lastFailure(): SubscriptionFailure | undefined {
-    return this.status.failure;
-  }
-
-  get #inForce(): InForce | undefined {
-    return this.#state.phase.inForce;
-  }
-
-  get #reservations(): Reservations {
-    return (this.#inForce && this.#reservationsOf?.(this.#inForce.snapshot)) ?? {};
   }
 
   get isStale(): boolean {
@@ -135,20 +92,12 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     return this.source.outage;
   }
 
-  get status(): SubscriberStatus {
-    return deriveStatus(this.#state, this.#program, this.#reservations, this.requests.answers);
-  }
-
-  get closed(): AbortSignal {
-    return this.#abort.signal;
-  }
-
   get starting(): AbortSignal {
     return this.#starting.signal;
   }
 
   start(): this {
-    const { clock, localCopy } = this.#settings;
+    const { clock, localCopy } = this.settings;
     this.#cancelCopyTimer =
       localCopy && clock.after(localCopy.afterMs ?? LOCAL_COPY_AFTER_MS, () => void this.#useLocalCopy());
     this.source.start();
@@ -164,126 +113,42 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   }
 
   async rejectCandidate(reason: string): Promise<void> {
-    const [inForce, snapshot] = [this.#inForce, this.current!];
-    const mayReject = (): boolean => this.#inForce === inForce && !this.isStale && this.#state.refused === undefined;
+    const [inForce, snapshot] = [this.inForce, this.current!];
+    const mayReject = (): boolean => this.inForce === inForce && !this.isStale && this.state.refused === undefined;
     if (this.#applier === undefined || inForce === undefined || !mayReject()) return;
     if (!(await this.source.isCandidate(inForce.numbers))) return;
     const error = await this.conceal(reason, snapshot);
     if (!mayReject()) return;
-    this.#dispatch({ kind: 'harmed', numbers: inForce.numbers });
-    this.#dispatch({ kind: 'refused', failure: { ...inForce.numbers, error } });
+    this.dispatch({ kind: 'harmed', numbers: inForce.numbers });
+    this.dispatch({ kind: 'refused', failure: { ...inForce.numbers, error } });
     // The stage must not end while the release before is being applied.
     this.source.report();
     this.#schedule.want();
     await this.#schedule.settled();
   }
 
-  setHealthy(isHealthy: boolean): void {
-    const before = this.#state.health;
-    if (isHealthy === (before === 'healthy') || this.closed.aborted) return;
-    this.#dispatch({ kind: 'health-changed', isHealthy });
-    this.source.healthChanged();
-    void this.#reportCanaryRestart();
-    if (before !== 'starting') return;
-    this.#reportIfJudged();
-    this.#copy?.reconsider();
-  }
-
-  /** An abort makes no new release, so its wait would count a canary that is out of service and still names the stable one. */
-  async #reportCanaryRestart(): Promise<void> {
-    const { health, phase } = this.#state;
-    if (phase.name !== 'applying' || health === 'healthy' || !(await this.source.isCandidate(phase.next))) return;
-    this.#dispatch({ kind: 'canary-restarts', snapshot: phase.next });
-    if (!this.closed.aborted) this.source.report();
-  }
-
-  setBlocked(isBlocked: boolean): void {
-    if (isBlocked === this.#program.isBlocked || this.closed.aborted) return;
-    this.#program = { ...this.#program, isBlocked };
-    this.source.healthChanged();
-  }
-
-  /** Sets the function that tells what a process which applies only a part of a release leaves out. */
-  setReservations(reservationsOf: (snapshot: ConfigSnapshot) => Reservations): void {
-    this.#reservationsOf = reservationsOf;
+  override setHealthy(isHealthy: boolean): void {
+    const wasStarting = this.state.health === 'starting';
+    super.setHealthy(isHealthy);
+    if (wasStarting && this.state.health !== 'starting') this.#copy?.reconsider();
   }
 
   /** Offers the wanted release to the option `apply` again, after that could apply only a part of it. */
   applyAgain(): void {
-    this.#dispatch({ kind: 'served', releases: undefined });
+    this.dispatch({ kind: 'served', releases: undefined });
     this.#judgeAgain();
   }
 
-  markUnconfirmed(): void {
-    this.#program = { ...this.#program, isAlwaysUnconfirmed: true };
-    this.#reportIfJudged();
-  }
-
-  get isAskedForCounts(): boolean {
-    return this.requests.questions.length > 0;
-  }
-
-  get yieldsJobs(): boolean {
-    return this.requests.questions.some(({ yieldsJobs }) => yieldsJobs);
-  }
-
-  countRequest(outcome: RequestOutcome | boolean, count = 1, route?: string, durationMs?: number): void {
-    this.requests.count(
-      outcome === 'refused' || outcome === 'served' ? outcome : outcome ? 'failed' : 'served',
-      count,
-      route,
-      durationMs,
-    );
-    if (this.#program.countsRequests || (route !== undefined && (route.startsWith(JOB_PREFIX) || isSignal(route))))
-      return;
-    this.#program = { ...this.#program, countsRequests: true };
-    this.#reportAbilities();
-  }
-
-  setCountProblem(problem: string | undefined): void {
-    const countProblem = problem && cutError(problem);
-    if (countProblem === this.#program.countProblem) return;
-    this.#program = { ...this.#program, countProblem };
-    this.#reportAbilities();
-  }
-
-  /** @internal Declares the keys that the process reads, in the background. Until that is done, the process counts as reading any key. */
-  declare(declaration: Declaration): void {
-    const { acknowledge, clock } = this.#settings;
-    if (!acknowledge) return;
-    this.#declaration = declaration;
-    const retries = {
-      timers: clock.background,
-      signal: this.closed,
-      pauseMs: RETRY_LIMITS.minMs,
-      pauseMsMax: RETRY_LIMITS.maxMs,
-    };
-    void keepTrying(retries, async () => {
-      const id = await this.source.declare(declaration);
-      if (this.#declaration !== declaration) return;
-      this.#program = { ...this.#program, declaration: id };
-      this.#reportAbilities();
-    });
-  }
-
-  #reportAbilities(): void {
-    if (this.#inForce !== undefined && !this.closed.aborted) this.#reportIfJudged();
-  }
-
-  #reportIfJudged(): void {
-    if (this.#state.verdict.name !== 'open') this.source.report();
-  }
-
   retry(): void {
-    if (this.#state.verdict.name === 'invalid') this.#judgeAgain();
+    if (this.state.verdict.name === 'invalid') this.#judgeAgain();
   }
 
   close({ isFailure = false }: CloseOptions = {}): Promise<void> {
-    return (this.#closing ??= this.#close(isFailure ? 'lost' : 'left'));
+    return (this.#closed ??= this.#close(isFailure ? 'lost' : 'left'));
   }
 
   async #close(ending: 'left' | 'lost'): Promise<void> {
-    this.#abort.abort();
+    this.closing.abort();
     this.#starting.abort(STARTED);
     this.#schedule.close();
     this.#cancelCopyTimer?.();
@@ -307,7 +172,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
   }
 
   unreadable(cause?: unknown, { defaultsRelease, release }: ReleaseNumbers = NO_RELEASE): void {
-    if (cause !== undefined) this.#fail({ release, defaultsRelease, ...rejectionFor(cause) });
+    if (cause !== undefined) this.fail({ release, defaultsRelease, ...rejectionFor(cause) });
     if (this.current === undefined) void this.#useLocalCopy();
   }
 
@@ -331,12 +196,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     return this.#schedule.settled();
   }
 
-  #dispatch(event: SubscriptionEvent<Releases>): void {
-    this.#state = transition(this.#state, event);
-  }
-
   #judgeAgain(): void {
-    this.#dispatch({ kind: 'reopened' });
+    this.dispatch({ kind: 'reopened' });
     this.#schedule.want();
   }
 
@@ -346,15 +207,15 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     if (releases === undefined) return;
     this.#judging = releases;
     if (this.#isJudged(releases)) return;
-    if (source.isSame(this.#state.served, releases)) {
-      this.#dispatch({ kind: 'kept', releases });
+    if (source.isSame(this.state.served, releases)) {
+      this.dispatch({ kind: 'kept', releases });
       return source.report();
     }
-    const keyStamp = this.#settings.keys?.fileStamp;
+    const keyStamp = this.settings.keys?.fileStamp;
     let choice: Choice<Releases>;
     try {
       const { current } = this;
-      const hasNothingToKeep = current?.source !== 'ensemble' || this.#isRefused(current);
+      const hasNothingToKeep = current?.source !== 'ensemble' || this.isRefused(current);
       choice = await source.choose(releases, hasNothingToKeep);
     } catch (error) {
       if (this.closed.aborted) return;
@@ -366,19 +227,18 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#backoff.reset();
     const { accepted, isRetriable, isSkipOver, isStillRejected, rejections } = choice;
     const [rejected] = rejections;
-    const isInvalid = rejected !== undefined && isRetriable !== false && !this.#isRefused(rejected);
-    this.#dispatch({ kind: 'judged', verdict: { name: isInvalid ? 'invalid' : 'settled', releases, isSkipOver } });
+    const isInvalid = rejected !== undefined && isRetriable !== false && !this.isRefused(rejected);
+    this.dispatch({ kind: 'judged', verdict: { name: isInvalid ? 'invalid' : 'settled', releases, isSkipOver } });
     // The rollout may have ended during the choice.
     if (!this.#isJudged(releases)) this.#schedule.want();
     if (isInvalid && keyStamp !== undefined) void this.#retryWithNewKeys(keyStamp);
     // A retry that fails as before is no news.
-    if (accepted === undefined && this.current !== undefined && isDeepStrictEqual(rejected, this.#state.failure))
-      return;
-    this.#dispatch({ kind: 'deferred', releases: isStillRejected && releases });
+    if (accepted === undefined && this.current !== undefined && isDeepStrictEqual(rejected, this.state.failure)) return;
+    this.dispatch({ kind: 'deferred', releases: isStillRejected && releases });
     if (isStillRejected) void this.#defer(releases, isStillRejected);
     if (accepted !== undefined) return this.#accept(accepted, rejections);
     if (rejected === undefined) return;
-    this.#fail(rejected);
+    this.fail(rejected);
     if (this.current === undefined) void this.#endStart(rejections, releases);
   }
 
@@ -388,29 +248,20 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     rejections: readonly SubscriptionFailure[],
   ): Promise<void> {
     const [rejected] = rejections;
-    if (rejected !== undefined) this.#logRejected(rejected, snapshot);
+    if (rejected !== undefined) this.logRejected(rejected, snapshot);
     this.requests.releaseChosen(snapshot);
     if (this.#applier !== undefined && !(await this.#apply(this.#applier, snapshot, rejections))) return;
     const isTaken = await this.#take(snapshot, rejected);
-    if (this.current === snapshot) this.#dispatch({ kind: 'served', releases });
+    if (this.current === snapshot) this.dispatch({ kind: 'served', releases });
     // A program may ignore a bad file at a reload, and fail on it at its next start. For one that never gives evidence, the
     // release that was delivered last is the best that is known.
-    if (!isTaken || (this.#inForce!.isUnconfirmed && this.#state.hasConfirmed)) return;
+    if (!isTaken || (this.inForce!.isUnconfirmed && this.state.hasConfirmed)) return;
     await this.#copy?.keep({ state, numbers: snapshot, isFallback: rejected !== undefined });
   }
 
   #isJudged(releases: Releases): boolean {
-    const { verdict } = this.#state;
+    const { verdict } = this.state;
     return this.source.isSame(verdict.releases, releases) && verdict.isSkipOver?.() !== true;
-  }
-
-  #isRefused(numbers: ReleaseNumbers): boolean {
-    return isSameIfGiven(numbers, this.#state.refused);
-  }
-
-  /** Masks the secrets in a text, including those of the running release, with which a message may compare the new value. */
-  conceal(text: string, snapshot: ConfigSnapshot, running = this.current): string | Promise<string> {
-    return this.source.conceal(text, snapshot, running);
   }
 
   #inTurn(change: () => Promise<void>): Promise<void> {
@@ -423,26 +274,26 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     snapshot: ConfigSnapshot,
     rejections: readonly SubscriptionFailure[],
   ): Promise<boolean> {
-    const judged = this.#state.verdict.releases!;
+    const judged = this.state.verdict.releases!;
     this.#cancelCopyTimer?.();
-    this.#dispatch({ kind: 'apply-began', snapshot });
-    void this.#reportCanaryRestart();
+    this.dispatch({ kind: 'apply-began', snapshot });
+    void this.reportCanaryRestart();
     const outcome = await applier.apply(snapshot);
-    this.#dispatch({ kind: 'apply-ended', isApplied: outcome.kind === 'applied' });
+    this.dispatch({ kind: 'apply-ended', isApplied: outcome.kind === 'applied' });
     if (outcome.kind === 'applied' || this.closed.aborted) return outcome.kind === 'applied';
     if (outcome.kind === 'failed') {
       const error = await this.conceal(outcome.error, snapshot);
       const failure = { release: snapshot.release, defaultsRelease: snapshot.defaultsRelease, error };
       const [newest = failure] = rejections;
-      if (rejections.length === 0) this.#dispatch({ kind: 'harmed', numbers: failure });
-      this.#fail(newest);
+      if (rejections.length === 0) this.dispatch({ kind: 'harmed', numbers: failure });
+      this.fail(newest);
       if (this.current !== undefined) return false;
       if (rejections.length > 0 || !(snapshot.isCandidate || (await this.source.isCandidate(snapshot)))) {
         void this.#endStart([...rejections, failure], judged);
         return false;
       }
       // A canary that cannot start on the candidate is judged again, and so gets the stable release.
-      this.#dispatch({ kind: 'refused', failure });
+      this.dispatch({ kind: 'refused', failure });
     }
     this.#judgeAgain();
     return false;
@@ -450,10 +301,10 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
 
   /** Tries skipped releases, as an ordinary change, once an instance runs them or those that rejected them are gone. */
   async #defer(releases: Releases, isStillRejected: () => Promise<boolean>): Promise<void> {
-    const { signal } = this.#abort;
-    const isDeferred = (): boolean => this.#state.deferred === releases && !signal.aborted;
+    const signal = this.closed;
+    const isDeferred = (): boolean => this.state.deferred === releases && !signal.aborted;
     while (isDeferred()) {
-      await pauseUnlessAborted(this.#settings.clock, DEFERRAL_CHECK_MS, signal);
+      await pauseUnlessAborted(this.settings.clock, DEFERRAL_CHECK_MS, signal);
       if (!isDeferred() || (await isStillRejected().catch(() => true))) continue;
       if (isDeferred()) this.#judgeAgain();
       return;
@@ -462,10 +313,10 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
 
   /** A release may arrive before its key does. */
   async #retryWithNewKeys(stamp: string): Promise<void> {
-    const { clock, keys } = this.#settings;
-    const { signal } = this.#abort;
-    const { verdict } = this.#state;
-    while (this.#state.verdict === verdict && !signal.aborted) {
+    const { clock, keys } = this.settings;
+    const signal = this.closed;
+    const { verdict } = this.state;
+    while (this.state.verdict === verdict && !signal.aborted) {
       if (keys?.fileStamp !== stamp) return this.retry();
       await pauseUnlessAborted(clock, KEY_CHECK_MS, signal);
     }
@@ -476,8 +327,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     await this.#useLocalCopy();
     await this.source.sync?.().catch(() => undefined);
     await this.settled();
-    const isOver = this.current === undefined && this.#state.verdict.releases === judged;
-    if (isOver) this.stream.fail(startRejected(this.#settings.scope, rejections));
+    const isOver = this.current === undefined && this.state.verdict.releases === judged;
+    if (isOver) this.stream.fail(startRejected(this.settings.scope, rejections));
   }
 
   /**
@@ -491,16 +342,16 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#starting.abort(STARTED);
     // There is nothing to return to from the first snapshot, so it is served whatever the handlers say.
     if (previous === undefined) this.#show(snapshot, rejected);
-    else this.#dispatch({ kind: 'notify-began', snapshot });
+    else this.dispatch({ kind: 'notify-began', snapshot });
     const error = await this.listeners.tell(snapshot, previous);
-    if (error !== undefined) this.#dispatch({ kind: 'harmed', numbers });
+    if (error !== undefined) this.dispatch({ kind: 'harmed', numbers });
     if (error !== undefined && previous !== undefined) {
-      this.#dispatch({ kind: 'notify-failed' });
+      this.dispatch({ kind: 'notify-failed' });
       // Also the handler that failed: it may have done half of its work.
       const again = await this.listeners.tell(previous, snapshot);
       const restoring =
         again === undefined || again === error ? '' : `; restoring release ${previous.release} failed too: ${again}`;
-      this.#fail({
+      this.fail({
         ...numbers,
         error: `a handler failed: ${await this.conceal(error + restoring, snapshot, previous)}`,
       });
@@ -510,28 +361,17 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     if (this.current !== snapshot) return false;
     if (previous !== undefined) this.#show(snapshot, rejected);
     if (error !== undefined)
-      this.#fail({ ...numbers, error: `a handler failed: ${await this.conceal(error, snapshot)}` });
+      this.fail({ ...numbers, error: `a handler failed: ${await this.conceal(error, snapshot)}` });
     else if (snapshot.source === 'ensemble') this.source.report();
     return error === undefined;
   }
 
   #show(snapshot: ConfigSnapshot, rejected: SubscriptionFailure | undefined): void {
     const isUnconfirmed = this.#applier?.isUnconfirmed(snapshot) === true;
-    const hasRunPrevious = this.#reservations.restartReason === undefined;
-    this.#dispatch({ kind: 'shown', snapshot, rejected, isUnconfirmed, hasRunPrevious });
+    const hasRunPrevious = this.reservations.restartReason === undefined;
+    this.dispatch({ kind: 'shown', snapshot, rejected, isUnconfirmed, hasRunPrevious });
     this.requests.releaseChanged();
     this.stream.push(snapshot);
-  }
-
-  #fail(failure: SubscriptionFailure): void {
-    this.#dispatch({ kind: 'failed', failure });
-    this.#logRejected(failure, this.current);
-    this.source.report();
-  }
-
-  #logRejected({ defaultsRelease, error, release }: SubscriptionFailure, running: ConfigSnapshot | undefined): void {
-    const fields = { release, defaultsRelease, error, running: running?.release };
-    this.#settings.logger('warn', 'rejected configuration release', fields);
   }
 
   #useLocalCopy(): Promise<void> {
@@ -549,7 +389,7 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
       if (refusal !== undefined) throw new Error(refusal);
       await this.#startOn(snapshot);
     } catch (error) {
-      this.#settings.logger('warn', 'rejected local copy of the configuration', { error: messageOf(error) });
+      this.settings.logger('warn', 'rejected local copy of the configuration', { error: messageOf(error) });
     }
   }
 
@@ -559,8 +399,8 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     const outcome = this.#applier && (await this.#applier.apply(snapshot));
     if (outcome?.kind === 'failed') throw new Error(await this.conceal(outcome.error, snapshot));
     if (outcome?.kind === 'superseded') return;
-    await this.#take(snapshot, this.#state.failure);
+    await this.#take(snapshot, this.state.failure);
     // The rejection that led here was reported as that of an instance without any release.
-    if (outcome !== undefined) this.#reportIfJudged();
+    if (outcome !== undefined) this.reportIfJudged();
   }
 }
