@@ -14,6 +14,7 @@ import {
   DEBOUNCE_MS,
   hasCode,
   isConnectionLost,
+  type Level,
   numbersOf,
   type ProfiledScope,
   rejectionFor,
@@ -33,8 +34,6 @@ const RETRY = { minMs: 500, maxMs: 30_000 };
 const KEY_CHECK_MS = 2000;
 const LEVELS = ['defaults', 'own'] as const;
 const NO_VALIDATORS = { hasValidators: false, refusal: () => Promise.resolve(undefined) };
-
-type Level = (typeof LEVELS)[number];
 
 /** Everything that determines what a reader sees. */
 interface ConfigSelection extends Scope {

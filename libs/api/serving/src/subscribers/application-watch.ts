@@ -1,20 +1,14 @@
 import type { Scope } from '@corral/live-config';
 import {
-  type ConfigClient,
   type CurrentRelease,
   type InstanceIdentity,
   type Level,
   type PreflightRequest,
   releaseFor,
   type ReleaseNumbers,
-  type ScopeReader,
 } from '@corral/live-config/internal';
 import { SharedWatches } from '../config/shared-watches.js';
-
-export interface ApplicationWatchInputs {
-  readonly client: ConfigClient;
-  readonly reader: ScopeReader;
-}
+import type { HostingParts } from './end-record.js';
 
 /** Follows the rollouts and the preflight of one application. All subscribers of the application at a platform share one watch. */
 export class ApplicationWatch {
@@ -25,7 +19,7 @@ export class ApplicationWatch {
   readonly #stops: readonly (() => void)[];
 
   /** `changed` is not called for a release without a rollout or a watch. */
-  constructor({ client, reader }: ApplicationWatchInputs, scope: Scope, changed: () => void) {
+  constructor({ client, reader }: Omit<HostingParts, 'clock'>, scope: Scope, changed: () => void) {
     const watches = SharedWatches.of(client, reader.root);
     const follow = (level: Level, of: Scope): (() => void) =>
       watches.followCurrent(of, {

@@ -1,4 +1,4 @@
-/** Validates the options of a `ConfigStore` and its calls. Each function throws an `InvalidInputError` that names the option. */
+/** Lists the options of a `ConfigStore` and its calls. A wrong option fails with an `InvalidInputError` that names it. */
 import type { OptionNames } from '@corral/primitives';
 import { withTrafficCheck } from '../plan/traffic/traffic-documents.js';
 import type {
@@ -54,7 +54,7 @@ export const RELEASE_REQUEST: OptionNames<ReleaseRequest> = {
   emergency: true,
 };
 
-const ROLLBACK_OPTIONS: OptionNames<RollbackOptions> = {
+export const ROLLBACK_OPTIONS: OptionNames<RollbackOptions> = {
   ...NOTE,
   withSchemas: true,
   force: true,
@@ -64,7 +64,7 @@ const ROLLBACK_OPTIONS: OptionNames<RollbackOptions> = {
   ...PUBLISH_OPTIONS,
 };
 
-const REMOVE_OPTIONS: OptionNames<RemoveOptions> = { ...NOTE, force: true, signal: true };
+export const REMOVE_OPTIONS: OptionNames<RemoveOptions> = { ...NOTE, force: true, signal: true };
 
 const RELEASES_RETAINED = 200;
 
@@ -87,13 +87,3 @@ export function checkStoreOptions(client: ConfigClient, options: ConfigStoreOpti
     applicationValidators: withTrafficCheck(applicationValidators),
   };
 }
-
-export function checkRequest(request: ReleaseRequest, options: PublishOptions): void {
-  checkOptionNames(request, RELEASE_REQUEST);
-  checkOptionNames(options, PUBLISH_OPTIONS);
-}
-
-export const checkRollbackOptions = (options: RollbackOptions): RollbackOptions =>
-  checkOptionNames(options, ROLLBACK_OPTIONS);
-
-export const checkRemoveOptions = (options: RemoveOptions): RemoveOptions => checkOptionNames(options, REMOVE_OPTIONS);

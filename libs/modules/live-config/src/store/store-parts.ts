@@ -24,7 +24,7 @@ export function storePartsOf(client: ConfigClient, options: ConfigStoreOptions):
     client,
     reader,
     subscribers,
-    publisher: new ReleaseWriter(client, reader, clock),
+    writer: new ReleaseWriter(client, reader, clock),
     check: new ReleaseCheck({ ...settings, client, reader }),
     collector: new Collector(client, reader, clock, releasesRetained),
     policies: new PolicyStore(client, reader.root),

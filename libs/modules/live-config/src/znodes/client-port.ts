@@ -29,7 +29,7 @@ export function hasCode(error: unknown, code: ErrorCode): boolean {
   return error instanceof Error && (error as { code?: unknown }).code === code;
 }
 
-/** ACLs may confine a publisher to its application or its namespace. It then goes by what it can read. */
+/** ACLs may confine a client to its application or its namespace, or hide the subscribers from it. It then goes by what it can read. */
 export function unlessDenied(error: unknown): undefined {
   if (hasCode(error, ErrorCode.noAuth)) return undefined;
   throw error;

@@ -4,8 +4,8 @@ import type { Scope } from '../../values/names.js';
 import { childrenOf, type ConfigClient, ensureZnode, withSignal } from '../../znodes/client-port.js';
 
 /**
- * An index of scopes: a child of one znode for each. What counts is in the currentReleases, so a mark may be missing or left over. Therefore no write
- * depends on one being there.
+ * An index of scopes: a child of one znode for each. What counts is in the current releases, so a mark may be missing or left over.
+ * Therefore no write depends on one being there.
  */
 export class ScopeIndex {
   readonly #client: ConfigClient;

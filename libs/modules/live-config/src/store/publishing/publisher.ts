@@ -45,7 +45,7 @@ const REJECTIONS_MAX = 3;
 
 export interface PublisherInputs extends AudienceSources {
   readonly policies: PolicyStore;
-  readonly publisher: ReleaseWriter;
+  readonly writer: ReleaseWriter;
   readonly check: ReleaseCheck;
   readonly collector: Collector;
   readonly subscribers: Subscribers;
@@ -117,7 +117,7 @@ export class Publisher {
       if (!isRecordOnly(planned)) return this.#propose(planned, intent);
       commit = { ...commit, expectedRelease: planned.base.release };
     }
-    const record = await this.#in.publisher.commit(commit);
+    const record = await this.#in.writer.commit(commit);
     const { kept = [], staging, warnings } = prepared.findings();
     const { groups, strategySkipped } = staging;
     if (record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
@@ -141,14 +141,14 @@ export class Publisher {
         `the policy of the namespace ${commit.scope.namespace} requires ${rule}, so a change cannot span several applications; change one at a time`,
       );
     }
-    return this.#in.publisher.commitTogether(
+    return this.#in.writer.commitTogether(
       prepared.map(({ commit }) => commit),
       readOthers,
     );
   }
 
   async #plan({ commit, findings, policy }: Prepared): Promise<PlannedRelease> {
-    return { ...(await this.#in.publisher.plan(commit)), policy, ...findings() };
+    return { ...(await this.#in.writer.plan(commit)), policy, ...findings() };
   }
 
   async #prepare(intent: Intent): Promise<Prepared> {

@@ -8,12 +8,12 @@ import { failureInWords, fileOf } from '../../plan/supplies.js';
 import { checkRolloutSpec } from '../../records/rollout-spec.js';
 import type { PublishOptions, ReleaseRequest } from '../../records/types.js';
 import { budgetOf } from '../../values/background/run-in-background.js';
-import { checkWhole } from '../../values/check-value.js';
+import { checkOptionNames, checkWhole } from '../../values/check-value.js';
 import { ConflictError, InvalidInputError } from '../../values/errors.js';
 import type { KeyEdit } from '../../values/keys/types.js';
 import { limits } from '../../values/limits.js';
 import { checkScope, checkText, documentId } from '../../values/names.js';
-import { checkRequest } from '../store-options.js';
+import { PUBLISH_OPTIONS, RELEASE_REQUEST } from '../store-options.js';
 import type { Subscribers } from '../subscribers/subscribers.js';
 import type { Intent } from './publisher.js';
 
@@ -24,7 +24,8 @@ export interface StateSources extends Pick<SecretsContext, 'keys' | 'reader'> {
 
 /** Checks a request, and returns the release that it asks for. @throws InvalidInputError | TooLargeError */
 export function intentOf(request: ReleaseRequest, options: PublishOptions, sources: StateSources): Intent {
-  checkRequest(request, options);
+  checkOptionNames(request, RELEASE_REQUEST);
+  checkOptionNames(options, PUBLISH_OPTIONS);
   const { changes, comment = '', expectedRelease, file, rollout, schemas = {}, source } = request;
   const { keys, reader, subscribers } = sources;
   const { signal } = options;

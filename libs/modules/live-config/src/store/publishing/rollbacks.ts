@@ -7,12 +7,13 @@ import { repeatRelease } from '../../plan/release-builders.js';
 import { CONTROLLER } from '../../plan/supplies.js';
 import type { ReleaseRecord } from '../../records/record.js';
 import type { OutsideEdit, RollbackOptions } from '../../records/types.js';
+import { checkOptionNames } from '../../values/check-value.js';
 import { ForbiddenError, InvalidInputError, NotFoundError, ValidationError } from '../../values/errors.js';
 import type { FlatKeys } from '../../values/keys/key-names.js';
 import { checkText, describeScope, documentId, type Scope } from '../../values/names.js';
 import { previousRelease, releasesBackwards, withdrawalsSince } from '../../znodes/withdrawals.js';
 import { checkRelease } from '../reading/release-history.js';
-import { checkRollbackOptions } from '../store-options.js';
+import { ROLLBACK_OPTIONS } from '../store-options.js';
 import type { Intent } from './publisher.js';
 import type { StateSources } from './release-changes.js';
 
@@ -35,7 +36,7 @@ export async function rollBackTo<Result>(
   emergency?: { readonly reason: string },
 ): Promise<Result> {
   const { reader } = maker;
-  const { comment, signal } = checkRollbackOptions(options);
+  const { comment, signal } = checkOptionNames(options, ROLLBACK_OPTIONS);
   if (wanted !== undefined) checkRelease('release', wanted);
   if (emergency && checkText('reason', emergency.reason).trim() === '')
     throw new InvalidInputError('reason', 'must not be empty');

@@ -1,3 +1,4 @@
+/** Reads documents of releases, one by one or merged for a combination of profiles. */
 import type { CallOptions } from '@corral/client';
 import { type CurrentRelease, releaseFor } from '../../records/current-release.js';
 import { rewriteSecrets } from '../../records/offload.js';
@@ -29,72 +30,79 @@ export interface EffectiveOptions extends Pick<CallOptions, 'signal'> {
   readonly instance?: InstanceIdentity | undefined;
 }
 
-/** Reads documents of releases, one by one or merged for a combination of profiles. */
-export class DocumentReader {
-  readonly #reader: ScopeReader;
-  readonly #keys: KeyRing | undefined;
+interface DocumentSources {
+  readonly reader: ScopeReader;
+  readonly keys: KeyRing | undefined;
+}
 
-  constructor(reader: ScopeReader, keys: KeyRing | undefined) {
-    this.#reader = reader;
-    this.#keys = keys;
-  }
+export async function listDocuments(
+  reader: ScopeReader,
+  scope: Scope,
+  options: ReadOptions,
+): Promise<readonly DocumentInfo[]> {
+  const { record } = await readRecord(reader, scope, options);
+  return describeRecord(record).documents;
+}
 
-  async list(scope: Scope, options: ReadOptions): Promise<readonly DocumentInfo[]> {
-    const { record } = await this.#record(scope, options);
-    return describeRecord(record).documents;
-  }
+/** @throws NotFoundError | KeyMissingError | IntegrityError */
+export async function readDocument(
+  { keys, reader }: DocumentSources,
+  scope: Scope,
+  key: DocumentKey,
+  options: ReadOptions,
+): Promise<StoredDocument> {
+  const { record, inline } = await readRecord(reader, scope, options);
+  const entry = record.documents.find((document) => documentId(document) === documentId(key));
+  if (entry === undefined) throw new NotFoundError(`document ${documentId(key)} in ${describeScope(scope)}`);
+  const content = await reader.content(scope, entry.content, inline, options.signal);
+  const { decrypt } = options;
+  if (decrypt !== true && decrypt !== 'marked') return storedDocument(entry, content);
+  const clear = await rewriteSecrets(decrypt === true ? 'decrypt' : 'reveal', { ...entry, content }, scope, keys);
+  return storedDocument(entry, clear.content, clear.encrypted);
+}
 
-  /** @throws NotFoundError | KeyMissingError | IntegrityError */
-  async get(scope: Scope, key: DocumentKey, options: ReadOptions): Promise<StoredDocument> {
-    const { record, inline } = await this.#record(scope, options);
-    const entry = record.documents.find((document) => documentId(document) === documentId(key));
-    if (entry === undefined) throw new NotFoundError(`document ${documentId(key)} in ${describeScope(scope)}`);
-    const content = await this.#reader.content(scope, entry.content, inline, options.signal);
-    const { decrypt } = options;
-    if (decrypt !== true && decrypt !== 'marked') return storedDocument(entry, content);
-    const clear = await rewriteSecrets(
-      decrypt === true ? 'decrypt' : 'reveal',
-      { ...entry, content },
-      scope,
-      this.#keys,
-    );
-    return storedDocument(entry, clear.content, clear.encrypted);
-  }
+/** @throws KeyMissingError | IntegrityError */
+export async function readEffective(
+  { keys, reader }: DocumentSources,
+  read: ProfiledScope,
+  options: EffectiveOptions,
+): Promise<EffectiveConfig> {
+  const { namespace, application, profiles } = read;
+  const [defaults, own] = await Promise.all(
+    [{ namespace }, { namespace, application }].map(async (scope) => {
+      const { current } = await reader.current(scope, options.signal);
+      const ref = releaseFor(current, options.instance);
+      const record = await reader.record(scope, ref, current.inline, options.signal);
+      const reading = { inline: current.inline, signal: options.signal };
+      const stored = await readDocuments(reader, scope, record, reading, profiles);
+      const levels = options.decrypt === true ? await clearLevels(stored, scope, keys) : levelsOf(stored.map(asStored));
+      return { release: record.release, levels };
+    }),
+  );
+  const merged = mergeLevels([defaults!.levels, own!.levels], profiles);
+  return { release: own!.release, defaultsRelease: defaults!.release, ...merged };
+}
 
-  /** @throws KeyMissingError | IntegrityError */
-  async effective(read: ProfiledScope, options: EffectiveOptions): Promise<EffectiveConfig> {
-    const { namespace, application, profiles } = read;
-    const [defaults, own] = await Promise.all(
-      [{ namespace }, { namespace, application }].map(async (scope) => {
-        const { current } = await this.#reader.current(scope, options.signal);
-        const ref = releaseFor(current, options.instance);
-        const record = await this.#reader.record(scope, ref, current.inline, options.signal);
-        const reading = { inline: current.inline, signal: options.signal };
-        const stored = await readDocuments(this.#reader, scope, record, reading, profiles);
-        const levels =
-          options.decrypt === true ? await clearLevels(stored, scope, this.#keys) : levelsOf(stored.map(asStored));
-        return { release: record.release, levels };
-      }),
-    );
-    const merged = mergeLevels([defaults!.levels, own!.levels], profiles);
-    return { release: own!.release, defaultsRelease: defaults!.release, ...merged };
-  }
+/** @throws NotFoundError when there is no such schema */
+export async function readSchema(
+  reader: ScopeReader,
+  scope: Scope,
+  name: string,
+  signal?: AbortSignal,
+): Promise<unknown> {
+  const { record, inline } = await readRecord(reader, scope, { signal });
+  const ref = Object.hasOwn(record.schemas, name) ? record.schemas[name] : undefined;
+  if (ref === undefined) throw new NotFoundError(`schema ${name} in ${describeScope(scope)}`);
+  return JSON.parse(await reader.content(scope, ref, inline, signal));
+}
 
-  /** @throws NotFoundError when there is no such schema */
-  async schema(scope: Scope, name: string, signal?: AbortSignal): Promise<unknown> {
-    const { record, inline } = await this.#record(scope, { signal });
-    const ref = Object.hasOwn(record.schemas, name) ? record.schemas[name] : undefined;
-    if (ref === undefined) throw new NotFoundError(`schema ${name} in ${describeScope(scope)}`);
-    return JSON.parse(await this.#reader.content(scope, ref, inline, signal));
+async function readRecord(
+  reader: ScopeReader,
+  scope: Scope,
+  { release, signal }: ReadOptions,
+): Promise<{ record: ReleaseRecord; inline: CurrentRelease['inline'] }> {
+  if (release !== undefined) {
+    return { record: await reader.recordOf(scope, checkRelease('release', release), signal), inline: {} };
   }
-
-  async #record(
-    scope: Scope,
-    { release, signal }: ReadOptions,
-  ): Promise<{ record: ReleaseRecord; inline: CurrentRelease['inline'] }> {
-    if (release !== undefined) {
-      return { record: await this.#reader.recordOf(scope, checkRelease('release', release), signal), inline: {} };
-    }
-    return this.#reader.stable(scope, signal);
-  }
+  return reader.stable(scope, signal);
 }

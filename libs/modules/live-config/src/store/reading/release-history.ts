@@ -1,3 +1,4 @@
+/** Reads the releases that are kept: who made them, when and why, and what differs between them. */
 import type { CallOptions } from '@corral/client';
 import { diffInBackground } from '../../records/offload.js';
 import { describeRecord } from '../../records/record.js';
@@ -20,55 +21,61 @@ export interface HistoryOptions extends Pick<CallOptions, 'signal'> {
   readonly before?: number;
 }
 
-/** The releases that are kept: who, when, why, and what differs between them. */
-export class ReleaseHistory {
-  readonly #reader: ScopeReader;
+/** Newest first. One that is being rolled out, or was rolled back, is among them. */
+export async function listReleases(
+  reader: ScopeReader,
+  scope: Scope,
+  { limit = LIMIT_DEFAULT, before, signal }: HistoryOptions,
+): Promise<ReleaseInfo[]> {
+  checkWhole('limit', limit, 1, LIMIT_MAX);
+  if (before !== undefined) checkRelease('before', before);
+  const newest = await reader.retainedReleases(scope, signal);
+  const isListed = (release: number): boolean => before === undefined || release < before;
+  // Newer releases than those of the page are read too: they tell which were withdrawn.
+  const wanted = newest.slice(0, newest.filter((release) => !isListed(release)).length + limit);
+  const [{ current }, read] = await Promise.all([
+    reader.current(scope, signal),
+    Promise.all(wanted.map((release) => reader.intactRecord(scope, release, signal))),
+  ]);
+  // Absent: it went over the retention between the list and the look, or its znode is damaged. `release` tells which.
+  const records = read.filter((record) => record !== undefined);
+  const withdrawals = withdrawalsOf(records, current);
+  return records
+    .filter(({ release }) => isListed(release))
+    .map((record) => {
+      const withdrawn = withdrawals.get(record.release)?.reason;
+      return { ...describeRecord(record), ...(withdrawn !== undefined && { withdrawn }) };
+    });
+}
 
-  constructor(reader: ScopeReader) {
-    this.#reader = reader;
-  }
+/** @throws NotFoundError */
+export async function readRelease(
+  reader: ScopeReader,
+  scope: Scope,
+  release: number,
+  signal?: AbortSignal,
+): Promise<ReleaseInfo> {
+  checkRelease('release', release);
+  return describeRecord(await reader.recordOf(scope, release, signal));
+}
 
-  /** Newest first. One that is being rolled out, or was rolled back, is among them. */
-  async list(scope: Scope, { limit = LIMIT_DEFAULT, before, signal }: HistoryOptions): Promise<ReleaseInfo[]> {
-    checkWhole('limit', limit, 1, LIMIT_MAX);
-    if (before !== undefined) checkRelease('before', before);
-    const newest = await this.#reader.retainedReleases(scope, signal);
-    const isListed = (release: number): boolean => before === undefined || release < before;
-    // Newer releases than those of the page are read too: they tell which were withdrawn.
-    const wanted = newest.slice(0, newest.filter((release) => !isListed(release)).length + limit);
-    const [{ current }, read] = await Promise.all([
-      this.#reader.current(scope, signal),
-      Promise.all(wanted.map((release) => this.#reader.intactRecord(scope, release, signal))),
-    ]);
-    // Absent: it went over the retention between the list and the look, or its znode is damaged. `release` tells which.
-    const records = read.filter((record) => record !== undefined);
-    const withdrawals = withdrawalsOf(records, current);
-    return records
-      .filter(({ release }) => isListed(release))
-      .map((record) => {
-        const withdrawn = withdrawals.get(record.release)?.reason;
-        return { ...describeRecord(record), ...(withdrawn !== undefined && { withdrawn }) };
-      });
-  }
-
-  /** @throws NotFoundError */
-  async release(scope: Scope, release: number, signal?: AbortSignal): Promise<ReleaseInfo> {
-    checkRelease('release', release);
-    return describeRecord(await this.#reader.recordOf(scope, release, signal));
-  }
-
-  /** @throws NotFoundError when one of the releases is not kept any more */
-  async diff(scope: Scope, from: number, to: number, signal?: AbortSignal): Promise<ReleaseDiff> {
-    checkRelease('from', from);
-    checkRelease('to', to);
-    const [before, after] = await Promise.all(
-      [from, to].map(async (release) => {
-        const record = await this.#reader.recordOf(scope, release, signal);
-        return readDocuments(this.#reader, scope, record, { signal });
-      }),
-    );
-    return { from, to, documents: await diffInBackground(scope, before!, after!) };
-  }
+/** @throws NotFoundError when one of the releases is not kept any more */
+export async function diffReleases(
+  reader: ScopeReader,
+  scope: Scope,
+  from: number,
+  to: number,
+  signal?: AbortSignal,
+): Promise<ReleaseDiff> {
+  checkRelease('from', from);
+  checkRelease('to', to);
+  const [before, after] = await Promise.all(
+    [from, to].map(async (release) => {
+      const record = await reader.recordOf(scope, release, signal);
+      return readDocuments(reader, scope, record, { signal });
+    }),
+  );
+  return { from, to, documents: await diffInBackground(scope, before!, after!) };
 }
 
 /** A number that a release can have; 0 is before the first. @throws InvalidInputError */

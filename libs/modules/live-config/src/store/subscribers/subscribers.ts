@@ -68,11 +68,8 @@ export class Subscribers {
   /** Returns the keys that the present subscribers have declared. */
   async declaredKeys(scope: Scope, signal?: AbortSignal): Promise<DeclaredKeys> {
     try {
-      return await readDeclaredKeys(
-        this.#client,
-        await readAcks(this.#client, await this.#names(scope, signal), signal),
-        signal,
-      );
+      const acks = await readAcks(this.#client, await this.#names(scope, signal), signal);
+      return await readDeclaredKeys(this.#client, acks, signal);
     } catch (error) {
       // ACLs may hide some applications from a writer of the defaults.
       if (hasCode(error, ErrorCode.noAuth)) return DeclaredKeys.NONE;

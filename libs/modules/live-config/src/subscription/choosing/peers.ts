@@ -1,8 +1,7 @@
-import { ErrorCode } from '@corral/model';
 import type { Ack } from '../../records/ack.js';
 import { isSame, type ReleaseNumbers } from '../../records/acknowledgement.js';
 import { ackName, partsOfAckName } from '../../records/paths.js';
-import { childrenOf, type ConfigClient, hasCode, withSignal } from '../../znodes/client-port.js';
+import { childrenOf, type ConfigClient, unlessDenied, withSignal } from '../../znodes/client-port.js';
 import { readAcks } from '../../znodes/read-acks.js';
 
 /**
@@ -73,7 +72,7 @@ export class Peers {
    * deletes it.
    */
   async hasPredecessorDied(): Promise<boolean> {
-    const stat = await unlessForbidden(this.#client.exists(this.#ownPath, withSignal(this.#signal)));
+    const stat = await this.#client.exists(this.#ownPath, withSignal(this.#signal)).catch(unlessDenied);
     return stat !== undefined && stat.ephemeralOwner !== this.#client.sessionId;
   }
 
@@ -82,7 +81,7 @@ export class Peers {
    * only those are asked.
    */
   async #rejecting(wanted: ReleaseNumbers): Promise<Ack[]> {
-    const all = (await unlessForbidden(childrenOf(this.#client, this.#acks, this.#signal))) ?? [];
+    const all = (await childrenOf(this.#client, this.#acks, this.#signal).catch(unlessDenied)) ?? [];
     const alike = all.filter((name) => partsOfAckName(name).profiles.join() === this.#profiles);
     const paths = (alike.length > 0 ? alike : all).map((name) => `${this.#acks}/${name}`);
     const rejecting: Ack[] = [];
@@ -102,13 +101,3 @@ const isFirstHand = ({ details }: Ack): boolean => details?.isDeferring !== true
 
 const isServing = ({ details, release, defaultsRelease }: Ack): boolean =>
   details?.isServing === true || release + defaultsRelease > 0;
-
-/** ACLs may let a client read the releases but not the subscribers. */
-async function unlessForbidden<T>(read: Promise<T>): Promise<T | undefined> {
-  try {
-    return await read;
-  } catch (error) {
-    if (hasCode(error, ErrorCode.noAuth)) return undefined;
-    throw error;
-  }
-}

@@ -13,7 +13,7 @@ interface Damage {
   readonly isLost: boolean;
 }
 
-/** Which of a subscriber's currentReleases are damaged. A subscriber that once saw a release does not go back to none because a znode is gone. */
+/** Tracks which of a subscriber's current releases are damaged. A subscriber that once saw a release does not go back to none because a znode is gone. */
 export class DamageTracker {
   readonly #logger: Logger;
   readonly #damages = new Map<keyof CurrentReleases, Damage>();

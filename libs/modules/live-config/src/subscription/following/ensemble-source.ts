@@ -8,11 +8,11 @@ import { NO_RELEASE, type ReleaseNumbers, toDetails } from '../../records/acknow
 import { ackName } from '../../records/paths.js';
 import type { InstanceIdentity } from '../../records/rollout-spec.js';
 import type { Removal } from '../../records/types.js';
-import { countQuestionsOf, soakOf, trialKey, trialsOf } from '../../rollout/trials.js';
+import { countQuestionsOf, type Level, soakOf, trialKey, trialsOf } from '../../rollout/trials.js';
 import { maskSecrets } from '../../values/encryption/mask-secrets.js';
 import type { Declaration } from '../../values/keys/declaration.js';
 import type { Scope } from '../../values/names.js';
-import { type ConfigClient, hasCode, isConnectionLost } from '../../znodes/client-port.js';
+import { type ConfigClient, hasCode, isConnectionLost, unlessDenied } from '../../znodes/client-port.js';
 import { storeDeclaration } from '../../znodes/declaration-store.js';
 import { type CurrentZnode, ScopeReader } from '../../znodes/scope-reader.js';
 import { CanaryOffer } from '../choosing/canary-offer.js';
@@ -37,22 +37,22 @@ const RETRY_MS_MAX = 30_000;
 /** A candidate is not held back for longer than this when the ensemble does not answer. */
 const TRIAL_RECORD_MS_MAX = 5000;
 
-type Which = keyof CurrentReleases;
-
 /** Follows the current releases in the ensemble, and reports in an ephemeral znode. */
 export class EnsembleSource implements ReleaseSource<Releases> {
+  readonly isSame = sameReleases;
+  readonly numbersOf = numbersOf;
   readonly #client: ConfigClient;
   readonly #subscriber: Subscriber;
   readonly #settings: SubscriptionSettings;
   readonly #view: SubscriptionView | undefined;
   readonly #reader: ScopeReader;
   /** The znodes of the two current releases. */
-  readonly #paths: Readonly<Record<Which, string>>;
+  readonly #paths: Readonly<Record<Level, string>>;
   readonly #chooser: ReleaseChooser;
   readonly #catchUp: CatchUp;
   readonly #damage: DamageTracker;
   /** The levels whose znode this subscriber has read before, and which an ACL now denies it. */
-  readonly #denied = new Set<Which>();
+  readonly #denied = new Set<Level>();
   /** The following four fields are absent if the subscriber does not acknowledge. */
   readonly #acks: AckWriter | undefined;
   readonly #ending: OwnEnding | undefined;
@@ -141,17 +141,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
 
   async declare(declaration: Declaration): Promise<string | undefined> {
     const paths = this.#reader.paths(this.#settings.scope);
-    return storeDeclaration(this.#client, paths, declaration, this.#subscriber.closed).catch((error: unknown) =>
-      hasCode(error, ErrorCode.noAuth) ? undefined : Promise.reject(error as Error),
-    );
-  }
-
-  isSame(one: Releases | undefined, other: Releases): boolean {
-    return sameReleases(one, other);
-  }
-
-  numbersOf(releases: Releases): ReleaseNumbers {
-    return numbersOf(releases);
+    return storeDeclaration(this.#client, paths, declaration, this.#subscriber.closed).catch(unlessDenied);
   }
 
   async choose(wanted: Releases, hasNothingToKeep: boolean): Promise<Choice<Releases>> {
@@ -246,7 +236,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     await this.#acks?.close(ending);
   }
 
-  #scopeOf(which: Which): Scope {
+  #scopeOf(which: Level): Scope {
     const { scope } = this.#settings;
     return which === 'own' ? scope : { namespace: scope.namespace };
   }
@@ -254,13 +244,15 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   /**
    * Follows one current release until the subscription is closed. The client sets the watch again and rereads after every lost connection.
    */
-  async #follow(which: Which): Promise<void> {
+  async #follow(which: Level): Promise<void> {
     const signal = this.#subscriber.closed;
     const { clock } = this.#settings;
     while (!signal.aborted) {
       try {
-        for await (const znode of watchRenewed(this.#client, this.#paths[which], clock, signal))
-          this.#followed(which, await this.#reader.pointerIn(this.#scopeOf(which), znode, signal));
+        for await (const znode of watchRenewed(this.#client, this.#paths[which], clock, signal)) {
+          this.#currentReleaseRead(which, await this.#reader.pointerIn(this.#scopeOf(which), znode, signal));
+          this.#denied.delete(which);
+        }
         return;
       } catch (error) {
         if (signal.aborted || this.#client.state === 'closed') return;
@@ -270,18 +262,13 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     }
   }
 
-  #followed(which: Which, read: CurrentZnode): void {
-    this.#currentReleaseRead(which, read);
-    this.#denied.delete(which);
-  }
-
-  #followingFailed(which: Which, error: unknown): void {
+  #followingFailed(which: Level, error: unknown): void {
     if (hasCode(error, ErrorCode.noAuth) && this.#currentReleases[which] !== undefined) this.#accessLost(which);
     else if (!isConnectionLost(error)) this.#subscriber.unreadable(error);
   }
 
   /** Logs that access was lost. No failure is reported, because no release was rejected, and the report would outlast its cause. */
-  #accessLost(which: Which): void {
+  #accessLost(which: Level): void {
     if (this.#denied.has(which)) return;
     this.#denied.add(which);
     this.#settings.logger(
@@ -294,7 +281,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
     );
   }
 
-  #currentReleaseRead(which: Which, read: CurrentZnode): void {
+  #currentReleaseRead(which: Level, read: CurrentZnode): void {
     const path = this.#paths[which];
     const current = this.#damage.check(which, path, read, this.#currentReleases[which]);
     const { message } = this.#damage;

@@ -1,4 +1,5 @@
 import { ops, type Znode } from '@corral/client';
+import { isCurrent } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
 import { Backoff, jitteredMs, type Logger } from '@corral/primitives';
 import type { HostClock } from '@corral/timing';
@@ -18,7 +19,6 @@ const CHECK_MS = 60_000;
  * the record a moment later.
  */
 const TAKEOVER_MS = 1000;
-const CONNECTED: readonly string[] = ['connected', 'reconnected'];
 
 export interface AckWriterInputs {
   readonly client: ConfigClient;
@@ -101,7 +101,7 @@ export class AckWriter {
     // The ending is sent before the first `await`, because the client may be closed next.
     const finished = this.#finish(ending);
     const takenBack = Promise.all([finished, this.#writing]).then(() => this.#takeBack());
-    if (CONNECTED.includes(this.#in.client.state)) await takenBack;
+    if (isCurrent(this.#in.client.state)) await takenBack;
   }
 
   async #finish(ending: 'left' | 'lost'): Promise<void> {
@@ -125,7 +125,7 @@ export class AckWriter {
   async #check(): Promise<void> {
     const { client } = this.#in;
     const written = this.#written;
-    if (written === undefined || !CONNECTED.includes(client.state)) return;
+    if (written === undefined || !isCurrent(client.state)) return;
     try {
       const there = await client.getOrUndefined(this.#path, withSignal(this.#abort.signal));
       if (this.#isLost() || this.#written !== written) return;
