@@ -6,8 +6,7 @@ import { encodeRecord, encodeRecordZnode, type ReleaseRecord } from '../records/
 import type { ReleaseRequest, ReleaseResult } from '../records/types.js';
 import { client, stage } from '../store-stage.fake.js';
 import type { ConfigStore } from '../store/config-store.js';
-import { plannedRelease } from '../store/planning/planned-release.js';
-import { hasChanges } from '../store/planning/planner.js';
+import { hasChanges, plannedRelease } from '../store/planning/planner.js';
 import type { DocumentWrite } from '../values/documents.js';
 import { KeyRing } from '../values/encryption/key-ring.js';
 import { ScopeReader } from '../znodes/scope-reader.js';

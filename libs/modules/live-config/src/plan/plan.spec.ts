@@ -1,8 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { client, stage, store } from '../store-stage.fake.js';
 import type { ConfigStore } from '../store/config-store.js';
-import { plannedRelease } from '../store/planning/planned-release.js';
-import { hasChanges } from '../store/planning/planner.js';
+import { hasChanges, plannedRelease } from '../store/planning/planner.js';
 import { KeyRing } from '../values/encryption/key-ring.js';
 import type { DesiredScope, PlanRequest } from './types.js';
 

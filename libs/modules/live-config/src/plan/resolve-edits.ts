@@ -24,8 +24,7 @@ import { checkName, checkText, documentId } from '../values/names.js';
 import type { ConfigValue } from '../values/tree.js';
 import { unlessDenied } from '../znodes/client-port.js';
 import { readSchemas } from '../znodes/levels.js';
-import { effectiveKeysOf, type KeyLayer, revealedText } from './key-layers.js';
-import { readLayers } from './read-layers.js';
+import { effectiveKeysOf, type KeyLayer, readLayers, revealedText } from './key-layers.js';
 import { readInherited, type SecretsContext } from './secret-holders.js';
 
 /** An edit parses its document about this often. */

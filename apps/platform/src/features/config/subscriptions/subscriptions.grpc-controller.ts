@@ -1,17 +1,18 @@
-import { ProblemError } from '@corral/api';
+import { type EffectiveDocument, type PreflightQuestion, ProblemError, type SoakQuestion } from '@corral/api';
 import { CONFIG, invalidField, validateMessage } from '@corral/api/internal';
+import { onceForEach } from '@corral/serving';
 import { onAbort, unlessAborted } from '@corral/timing';
 import { Controller } from '@nestjs/common';
 import { Ctx, GrpcMethod, GrpcStreamCall } from '@nestjs/microservices';
 import { type FeedEvent, sendFeed } from '../../../core/feeds/feed.js';
 import type { OpenStream } from '../../../core/limits/open-streams.js';
-import type { Watcher } from '../../../core/operations/call.js';
+import type { FeedState, Watcher } from '../../../core/operations/call.js';
+import { encodeAnswer } from '../../../transport/grpc/encoded-messages.js';
 import { GrpcCall } from '../../../transport/grpc/grpc-call.js';
 import { Message } from '../../../transport/grpc/message.decorator.js';
 import { firstMessage, messagesOf, StreamBrokenError } from '../../../transport/grpc/stream-aborts.js';
 import { Serves } from '../../../transport/table-controller.js';
 import type * as proto from '../dto/config.proto-types.js';
-import { effectiveMessageOf, questionMessageOf } from './config-messages.js';
 import { checkSubscriber } from './hosted-watch.js';
 import { AppliedInput, ConfigWatchInput, SubscribeInput, TargetInput } from './inputs.js';
 import { SubscriptionsService } from './subscriptions.service.js';
@@ -83,4 +84,39 @@ async function serveSubscription(call: GrpcCall, open: OpenStream, config: Subsc
   if (answersQuestions !== true) return config.run(call, 'watch', { ...subscriber, host, acknowledge: true }, watcher);
   if (incarnation === undefined) throw invalidField('incarnation', 'is missing: answers_questions requires it');
   return config.run(call, 'subscribe', { ...subscriber, incarnation, host }, watcher);
+}
+
+/** Returns the `EffectiveConfig` message of a state. A state is encoded only once for all callers. */
+function effectiveMessageOf({ event, isCurrent }: FeedState): Buffer {
+  return isCurrent ? encoded(event) : encodedStale(event);
+}
+
+/** Returns the message of a `soak` or `preflight` event, and `undefined` for a configuration. */
+function questionMessageOf(event: FeedEvent): Buffer | proto.EffectiveConfig | undefined {
+  if (event.kind === 'soak') return { soak: JSON.parse(event.text) as SoakQuestion };
+  return event.kind === 'preflight' ? encodedPreflight(event) : undefined;
+}
+
+const encodedPreflight = onceForEach(({ text }: FeedEvent) => {
+  const { config, id } = JSON.parse(text) as PreflightQuestion;
+  return encodeAnswer('/corral.config.v1.Config/Watch', { preflight: { id, config: messageOf(config) } });
+});
+
+const encoded = onceForEach((event: FeedEvent) => encodeAnswer('/corral.config.v1.Config/Watch', effectiveOf(event)));
+
+const encodedStale = onceForEach((event: FeedEvent) =>
+  encodeAnswer('/corral.config.v1.Config/Watch', { ...effectiveOf(event), stale: true }),
+);
+
+function effectiveOf({ text }: FeedEvent): proto.EffectiveConfig {
+  return messageOf(JSON.parse(text) as EffectiveDocument);
+}
+
+function messageOf({ values, documents, ...revisions }: EffectiveDocument): proto.EffectiveConfig {
+  return {
+    ...revisions,
+    valuesJson: JSON.stringify(values),
+    documents: documents.map(({ name, format, content }) => ({ name, format, content })),
+    stale: false,
+  };
 }

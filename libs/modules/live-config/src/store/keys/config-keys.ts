@@ -1,8 +1,15 @@
 import { type CallOptions, callSignal } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
 import { isDeepStrictEqual } from 'node:util';
-import { effectiveKeysOf, type KeyLayer, layerOf, maskedValue, revealedText } from '../../plan/key-layers.js';
-import { readLayers, type ScopeLayers } from '../../plan/read-layers.js';
+import {
+  effectiveKeysOf,
+  type KeyLayer,
+  layerOf,
+  maskedValue,
+  readLayers,
+  revealedText,
+  type ScopeLayers,
+} from '../../plan/key-layers.js';
 import { unlessUnreadable } from '../../plan/secret-holders.js';
 import type { CurrentRelease } from '../../records/current-release.js';
 import { restartTestOf } from '../../records/needs-restart.js';

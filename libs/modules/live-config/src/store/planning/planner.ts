@@ -23,6 +23,7 @@ import type { Ack } from '../../records/ack.js';
 import { tokensInBackground } from '../../records/offload.js';
 import type { ReleaseRecord } from '../../records/record.js';
 import { checkRolloutSpec } from '../../records/rollout-spec.js';
+import type { ReleaseRequest } from '../../records/types.js';
 import { type Fleet, groupsOf } from '../../rollout/groups.js';
 import { budgetOf } from '../../values/background/run-in-background.js';
 import { type LevelDocument, mergeLevels } from '../../values/effective.js';
@@ -351,5 +352,24 @@ function findStrayKeys(defaults: Levels, own: Levels, profilesInUse: readonly (r
   return {
     keys: [...new Set(found.flatMap(({ keys }) => keys))],
     canGoFirst: found.every(({ canGoFirst }) => canGoFirst),
+  };
+}
+
+/** The release that carries out the plan of a scope. It fails with a `ConflictError` if the scope has changed since. */
+export function plannedRelease(
+  { documents, news = [], release, schemas, scope }: ScopePlan,
+  desired: DesiredScope | undefined,
+): ReleaseRequest {
+  const wanted = new Map(desired?.documents.map((document) => [documentId(document), document]));
+  return {
+    scope,
+    changes: [...new Set([...documents.map(documentId), ...news])].map((id) => {
+      const [name = '', profile] = id.split('/').reverse();
+      return wanted.get(id) ?? { name, profile, delete: true };
+    }),
+    schemas: Object.fromEntries(
+      schemas.map(({ kind, name }) => [name, kind === 'removed' ? undefined : desired?.schemas?.[name]]),
+    ),
+    expectedRelease: release,
   };
 }

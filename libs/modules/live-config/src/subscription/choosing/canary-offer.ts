@@ -1,7 +1,7 @@
 import type { HostClock } from '@corral/timing';
 import type { InstanceIdentity } from '../../records/rollout-spec.js';
 import { seesCandidate } from '../../records/select.js';
-import type { CurrentReleases } from './candidates.js';
+import type { CurrentReleases } from './release-loader.js';
 
 /** A start waits this long to be chosen. The controller decides once a second, and by default a local copy is used after three seconds. */
 const WAIT_MS = 2500;

@@ -7,9 +7,6 @@ import type { ProfiledScope, Scope } from '../../values/names.js';
 import { readDocuments } from '../../znodes/levels.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import type { ScopeState, SubscriberState } from '../snapshots/snapshot.js';
-import type { CurrentReleases } from './candidates.js';
-
-export type { CurrentReleases };
 
 /** Which releases a subscriber is to see. Two that are equal need no reload. */
 export interface Releases {
@@ -83,4 +80,42 @@ export async function loadState(
 /** Estimates the size of a state in bytes, with a fixed overhead for each document. */
 function sizeOf({ documents }: ScopeState): number {
   return documents.reduce((sum, { sizeBytes }) => sum + sizeBytes + 256, 256);
+}
+
+// Lets a platform choose each subscriber's releases in memory, and load them once for all who get the same.
+
+/** The current release of an application and that of its namespace's defaults, both as last seen. */
+export interface CurrentReleases {
+  readonly defaults: CurrentRelease;
+  readonly own: CurrentRelease;
+}
+
+/** For each level, the number of the candidate that is shown instead of the stable release. */
+export type Candidates = { readonly [Level in keyof CurrentReleases]?: number | undefined };
+
+/** What an instance is to see. */
+export interface InstanceChoice {
+  readonly candidates: Candidates;
+  /** The numbers of the application's release and of the defaults, such as `4.1`. */
+  readonly revision: string;
+}
+
+/** The release with this number while it is being rolled out, or a watch tries it, and the stable release otherwise. */
+export function candidateOrStable(
+  { rollout, stable, watch }: CurrentRelease,
+  candidate: number | undefined,
+): ReleaseRef | undefined {
+  return (
+    [rollout?.candidate, watch?.goingBack].find((each) => each !== undefined && each.release === candidate) ?? stable
+  );
+}
+
+export function choiceFor({ defaults, own }: CurrentReleases, instance: InstanceIdentity): InstanceChoice {
+  const candidateIn = (current: CurrentRelease): number | undefined => {
+    const ref = releaseFor(current, instance);
+    return ref === current.stable ? undefined : ref?.release;
+  };
+  const candidates = { defaults: candidateIn(defaults), own: candidateIn(own) };
+  const ownRelease = candidates.own ?? own.stable?.release ?? 0;
+  return { candidates, revision: `${ownRelease}.${candidates.defaults ?? defaults.stable?.release ?? 0}` };
 }
