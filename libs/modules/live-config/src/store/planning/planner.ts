@@ -6,7 +6,7 @@
  * A plan takes no lock. Each of its releases names the release that it was planned against, and fails with a conflict if the scope has
  * changed since, so it never overwrites what the operator has not seen.
  *
- * `scope-comparison.ts` runs `plan` on each scope, `staging.ts` decides on the stages, and `planned-release.ts` turns the plan of a scope
+ * `scope-comparison.ts` runs `plan` on each scope, `staging.ts` decides on the stages, and `plannedRelease` turns the plan of a scope
  * into a request.
  */
 import { createHmac } from 'node:crypto';
