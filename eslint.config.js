@@ -58,7 +58,10 @@ export default tseslint.config(
     files: ['test/bench/waits/**'],
     languageOptions: {
       globals: Object.fromEntries(
-        ['AbortSignal', 'console', 'fetch', 'performance', 'setTimeout'].map((name) => [name, 'readonly']),
+        ['AbortSignal', 'clearInterval', 'console', 'fetch', 'performance', 'setInterval', 'setTimeout'].map((name) => [
+          name,
+          'readonly',
+        ]),
       ),
     },
   },
