@@ -1,7 +1,7 @@
 /** This package has no public API. Its exports are for Corral's own packages, and may change in any release. */
 export { endsWithin, timedSignal, withDeadline, withLimit } from './deadline.js';
 export { HostClock } from './host-clock.js';
-export { keepTrying, type RetryPolicy } from './keep-trying.js';
+export { keepTrying, limitLog, type RetryPolicy } from './keep-trying.js';
 export {
   abortReason,
   type LinkedSignal,

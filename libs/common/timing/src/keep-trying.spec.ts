@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { keepTrying, type RetryPolicy } from './keep-trying.js';
+import { keepTrying, limitLog, type RetryPolicy } from './keep-trying.js';
 import { systemTimers, type Timers } from './timers.js';
 
 /** What one attempt does. It fails if it has an `error`. */
@@ -61,4 +61,12 @@ describe('keepTrying', () => {
   it('gives up when onFailure rejects', async () => {
     await expect(run({ onFailure: () => Promise.reject(new Error('enough')) }, [down])).rejects.toThrow('enough');
   });
+});
+
+it('limits a log line to one a minute, whatever its cause', () => {
+  const logged: number[] = [];
+  let nowMs = 0;
+  const log = limitLog({ nowMs: () => nowMs }, (atMs: number) => void logged.push(atMs));
+  for (nowMs of [0, 59_999, 60_000, 119_999, 130_000]) log(nowMs);
+  expect(logged).toEqual([0, 60_000, 130_000]);
 });

@@ -50,3 +50,17 @@ export async function keepTrying(policy: RetryPolicy, attempt: () => Promise<unk
     await pauseUnlessAborted(timers, backoffMs(doublings, { minMs, maxMs }), signal);
   }
 }
+
+/** Limits a log line whose failure is repeated by other code, as a renewal fails every second during an outage. */
+export function limitLog<Cause>(
+  timers: Pick<Timers, 'nowMs'>,
+  log: (cause: Cause) => void,
+  intervalMs = REPEATED_LOG_INTERVAL_MS,
+): (cause: Cause) => void {
+  let loggedAtMs = -Infinity;
+  return (cause) => {
+    if (timers.nowMs() - loggedAtMs < intervalMs) return;
+    loggedAtMs = timers.nowMs();
+    log(cause);
+  };
+}

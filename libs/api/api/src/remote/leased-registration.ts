@@ -28,7 +28,10 @@ const TIMEOUT_INTERVALS = 1.3;
  */
 const REGISTER_MS_MAX = 6500;
 
-/** Renews a lease, and registers again under the same id if the lease has ended during an outage. */
+/**
+ * The registration of every process that talks to platforms, whether through the SDK, `corral run` or the `Api`. It renews a lease, and
+ * registers again under the same id if the lease has ended during an outage.
+ */
 export class LeasedRegistration implements Registration {
   readonly #connection: Connection;
   readonly #leases: Routes<LeaseOperations>;

@@ -2,12 +2,10 @@ import { isTransient, type Registration, type RegistryApi } from '@corral/api';
 import type { TrafficSource } from '@corral/api/internal';
 import type { Logger } from '@corral/primitives';
 import type { DrainReport, InstanceActivity, InstanceSpec, InstanceStatus } from '@corral/registry';
-import { type HostClock, pauseUnlessAborted } from '@corral/timing';
+import { type HostClock, limitLog, pauseUnlessAborted } from '@corral/timing';
 
 const RETRY_MS = 1000;
 const REASON_LENGTH_MAX = 200;
-/** Warnings are limited to one in this interval, because a renewal fails every second during an outage. */
-const WARNING_INTERVAL_MS = 60_000;
 /** A change of status is awaited for at most this long. During an outage, the end of the session or lease removes the instance. */
 const SETTLE_MS_MAX = 5000;
 
@@ -29,6 +27,7 @@ export interface RegistrarParts {
 /** Brings a registration to the wanted status in the background, so that an outage never holds up the process. */
 export class Registrar {
   readonly #parts: RegistrarParts;
+  readonly #onRenewalFailure: (error: unknown) => void;
   readonly #closed = new AbortController();
   /** Aborts when `#wanted` changes. */
   #changed = new AbortController();
@@ -46,10 +45,12 @@ export class Registrar {
   #starts = 0;
   /** The incarnation of the last registration. */
   #registered: string | undefined;
-  #warnedAtMs = -Infinity;
 
   constructor(parts: RegistrarParts) {
     this.#parts = parts;
+    this.#onRenewalFailure = limitLog(parts.clock, (error: unknown) =>
+      parts.logger('warn', 'failed to renew the registration, will retry', { error }),
+    );
     this.#settled.abort();
     void this.#reconcile();
   }
@@ -135,7 +136,7 @@ export class Registrar {
     });
     this.#registration = undefined;
     if (status === undefined) return;
-    const onError = (error: unknown): void => this.#renewalFailed(error);
+    const onError = this.#onRenewalFailure;
     this.#registration = await registry.register({ ...instance, incarnation, status }, { onError, signal, traffic });
     this.#registered = incarnation;
     this.#report(this.#registration);
@@ -154,12 +155,5 @@ export class Registrar {
     };
     const stopListening = registration.onChange(begin);
     begin();
-  }
-
-  #renewalFailed(error: unknown): void {
-    const { clock, logger } = this.#parts;
-    if (clock.nowMs() - this.#warnedAtMs < WARNING_INTERVAL_MS) return;
-    this.#warnedAtMs = clock.nowMs();
-    logger('warn', 'failed to renew the registration, will retry', { error });
   }
 }

@@ -2,7 +2,7 @@ import type { Active } from '@corral/failover';
 import { type Logger, messageOf } from '@corral/primitives';
 import type { InstancePool } from '@corral/registry';
 import { callActive, type Ports, RoleHolders } from '@corral/sdk/internal';
-import { type HostClock, onAbort, pauseUnlessAborted } from '@corral/timing';
+import { type HostClock, limitLog, onAbort, pauseUnlessAborted } from '@corral/timing';
 import type { UpstreamSpec } from '../run/options.js';
 import type { Route, Target } from './route.js';
 import { UpstreamListener } from './upstream-listener.js';
@@ -48,12 +48,9 @@ export class Upstreams {
   #routeOf({ isActive, name, portName }: UpstreamSpec): Route {
     const [clock, holders] = [this.#clock, this.#holders];
     const upstream = isActive ? `${name}.active` : name;
-    let warnedAtMs = -Infinity;
-    const onFailure = (error: unknown): void => {
-      if (clock.nowMs() - warnedAtMs < WARNING_INTERVAL_MS) return;
-      warnedAtMs = clock.nowMs();
+    const warn = (error: unknown): void =>
       this.#logger('warn', 'failed to pass on a call', { upstream, error: messageOf(error) });
-    };
+    const onFailure = limitLog(clock, warn, WARNING_INTERVAL_MS);
     if (!isActive) {
       const pool = this.#ports.discovery.pool(name, { portName });
       return {

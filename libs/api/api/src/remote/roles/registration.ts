@@ -9,7 +9,6 @@ import {
   InvalidInstanceError,
   type Registration,
   RegistryClosedError,
-  type ServiceInstance,
 } from '@corral/registry';
 import {
   checkInstanceFields,
@@ -18,7 +17,7 @@ import {
   inRegion,
   withOwnStatus,
 } from '@corral/registry/internal';
-import { linkSignals, unlessAborted } from '@corral/timing';
+import { linkSignals, limitLog, unlessAborted } from '@corral/timing';
 import { fieldsOf } from '../../contract/input/input-fields.js';
 import { isProblem } from '../../contract/problem.js';
 import { RegisterDto, UpdateInstanceDto } from '../../contract/registry/inputs.js';
@@ -27,77 +26,56 @@ import { LeasedRegistration } from '../leased-registration.js';
 import { routesOf } from '../routes.js';
 import { endLease, type RoleContext, untilAnswered } from './retries.js';
 
-/** Renewals fail every second during an outage, so the warning is repeated only after this time. */
-const WARN_EVERY_MS = 60_000;
-
-/** A leased instance with the methods and errors of the library's `Registration`. Its calls wait while no platform is reachable. */
-export class RemoteRegistration implements Registration {
+/**
+ * A leased registration as the SDK hands it to a program, which must not notice whether it has a session or a lease. So its calls wait
+ * while no platform is reachable, it can drain, and it throws the errors of the registry library. Only the SDK loads this part.
+ */
+export class ServiceRegistration extends LeasedRegistration implements Registration {
   readonly #context: RoleContext;
   readonly #region: string | undefined;
-  readonly #leased: LeasedRegistration;
   /** Writes go one after the other, or a repeated one could overtake a newer one. */
   #writes: Promise<unknown> = Promise.resolve();
 
   /** The spec must have an id, so that a repeated request replaces its own first attempt. @throws InvalidInstanceError, ProblemError */
-  static async start(
+  static async register(
     context: RoleContext,
     spec: InstanceSpec,
     region: string | undefined,
     signal: AbortSignal,
     traffic?: TrafficSource,
-  ): Promise<RemoteRegistration> {
+  ): Promise<ServiceRegistration> {
     const { connection, logger } = context;
     const { id, service } = spec;
-    let warnedAtMs = -Infinity;
-    const warn = (error: unknown): void => {
-      if (connection.clock.nowMs() - warnedAtMs < WARN_EVERY_MS) return;
-      warnedAtMs = connection.clock.nowMs();
-      logger('warn', 'failed to renew the registration, will retry', { service, id, cause: describeError(error) });
-    };
+    const onError = limitLog(connection.clock, (error: unknown) =>
+      logger('warn', 'failed to renew the registration, will retry', { service, id, cause: describeError(error) }),
+    );
     try {
-      const leased = new LeasedRegistration(connection, service, fieldsAbout(RegisterDto, inRegion(spec, region)));
-      await untilAnswered(connection, signal, () => leased.start({ onError: warn, signal, traffic }));
-      return new RemoteRegistration(context, region, leased);
+      const registration = new ServiceRegistration(context, spec, region);
+      await untilAnswered(connection, signal, () => registration.start({ onError, signal, traffic }));
+      return registration;
     } catch (error) {
       throw libraryErrorOf(error);
     }
   }
 
-  private constructor(context: RoleContext, region: string | undefined, leased: LeasedRegistration) {
+  private constructor(context: RoleContext, spec: InstanceSpec, region: string | undefined) {
+    super(context.connection, spec.service, fieldsAbout(RegisterDto, inRegion(spec, region)));
     this.#context = context;
     this.#region = region;
-    this.#leased = leased;
   }
 
-  get instance(): ServiceInstance {
-    return this.#leased.instance;
-  }
-
-  get isRegistered(): boolean {
-    return this.#leased.isRegistered;
-  }
-
-  /** This signal aborts when `leave` is called. */
-  get left(): AbortSignal {
-    return this.#leased.left;
-  }
-
-  onChange(listener: () => void): () => void {
-    return this.#leased.onChange(listener);
-  }
-
-  async update(patch: InstancePatch, call?: CallOptions): Promise<void> {
+  override async update(patch: InstancePatch, call?: CallOptions): Promise<void> {
     checkInstanceFields(patch);
     if (patch.uriSpec !== undefined) throw new InvalidInstanceError('uriSpec', 'requires a direct connection');
     const own = withOwnStatus(patch, this.instance.status);
     // Only the fields that an update accepts are sent, because a patch may be a copy of the instance, which has further fields.
     const fields = Object.entries(own.metadata === undefined ? own : inRegion(own, this.#region));
     const body = Object.fromEntries(fields.filter(([name]) => fieldsOf(UpdateInstanceDto).has(name)));
-    await this.#write(call, (signal) => this.#leased.update(body, { signal }));
+    await this.#write(call, (signal) => super.update(body, { signal }));
   }
 
-  report(check: string, report: CheckReport, call?: CallOptions): Promise<void> {
-    return this.#write(call, (signal) => this.#leased.report(check, report, { signal }));
+  override report(check: string, report: CheckReport, call?: CallOptions): Promise<void> {
+    return this.#write(call, (signal) => super.report(check, report, { signal }));
   }
 
   drain(options: DrainOptions): Promise<void> {
@@ -115,9 +93,9 @@ export class RemoteRegistration implements Registration {
     return drainRegistration(this, dependencies, options);
   }
 
-  async leave(): Promise<void> {
+  override async leave(): Promise<void> {
     const { id, service } = this.instance;
-    if (!this.left.aborted) await endLease(this.#context, { service, id }, () => this.#leased.leave());
+    if (!this.left.aborted) await endLease(this.#context, { service, id }, () => super.leave());
   }
 
   #write(call: CallOptions = {}, send: (signal: AbortSignal) => Promise<void>): Promise<void> {

@@ -26,7 +26,7 @@ import { inTurn, lead, TTL_MS } from './grants.js';
 import { LeasedCandidate } from './leased-candidate.js';
 import { LeasedWorker } from './leased-worker.js';
 import { RemotePools } from './pools.js';
-import { RemoteRegistration } from './registration.js';
+import { ServiceRegistration } from './registration.js';
 import { follow, type RoleContext, untilAnswered } from './retries.js';
 import { type StartedSubscription, subscribeAsLibrary } from './subscribe.js';
 import { WatchedOwners } from './watched-owners.js';
@@ -98,8 +98,10 @@ export class RemoteRoles {
 
   async register(spec: InstanceSpec, call: Call & Pick<RegisterOptions, 'traffic'>): Promise<Registration> {
     const { release, signal } = linkSignals(this.#handles.closed, call.signal);
-    const starting = RemoteRegistration.start(this.#context, spec, this.#options.registry.region, signal, call.traffic);
-    const registration = await starting.finally(release);
+    const { region } = this.#options.registry;
+    const registration = await ServiceRegistration.register(this.#context, spec, region, signal, call.traffic).finally(
+      release,
+    );
     this.#handles.add(registration.left, () => registration.leave());
     return registration;
   }
