@@ -24,7 +24,7 @@ export * from './contract/operation.js';
 export * from './contract/problem.js';
 export * from './contract/processes/link.js';
 export * from './contract/processes/processes.js';
-export { CALLER_HEADER } from './contract/registry/caller-progress.js';
+export { applyUpdate, CALLER_HEADER } from './contract/registry/caller-progress.js';
 export * from './contract/registry/inputs.js';
 export * from './contract/registry/instances.js';
 export * from './contract/registry/leases.js';

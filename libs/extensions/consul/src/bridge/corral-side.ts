@@ -1,4 +1,5 @@
 import type { Registration, RegistryApi } from '@corral/api';
+import { applyUpdate } from '@corral/api/internal';
 import type { ServiceInstance } from '@corral/registry';
 import {
   consulExtrasOf,
@@ -42,10 +43,7 @@ class FollowedService {
 
   async #follow(registry: RegistryApi, service: string, onUpdate: () => void): Promise<void> {
     for await (const update of registry.watch({ service }, { signal: this.ended.signal })) {
-      if (update.kind === 'full') this.instances.clear();
-      else for (const id of update.removed) this.instances.delete(id);
-      const present = update.kind === 'full' ? update.instances : [...update.added, ...update.updated];
-      for (const instance of present) this.instances.set(instance.id, instance);
+      applyUpdate(this.instances, update);
       this.isStale = update.stale;
       onUpdate();
     }

@@ -1,5 +1,5 @@
 import { Listeners } from '@corral/primitives';
-import type { CallerIdentity, SetAsideInstance } from '@corral/registry';
+import type { CallerIdentity, ServiceInstance, ServiceUpdate, SetAsideInstance } from '@corral/registry';
 import type { InstanceSelector } from '@corral/registry/internal';
 
 /** The header by which a stream names its caller, as a query string. */
@@ -54,4 +54,12 @@ export class CallerProgress {
   onChange(listener: () => void): () => void {
     return this.#listeners.add(listener);
   }
+}
+
+/** Brings the instances that the reader of a watch keeps, by their ids, to the state after an update. */
+export function applyUpdate(byId: Map<string, ServiceInstance>, update: ServiceUpdate): void {
+  if (update.kind === 'full') byId.clear();
+  else for (const id of update.removed) byId.delete(id);
+  const written = update.kind === 'full' ? update.instances : [...update.added, ...update.updated];
+  for (const instance of written) byId.set(instance.id, instance);
 }

@@ -22,7 +22,7 @@ import {
   ViewPool,
 } from '@corral/registry/internal';
 import { linkSignals } from '@corral/timing';
-import { CallerProgress } from '../../contract/registry/caller-progress.js';
+import { applyUpdate, CallerProgress } from '../../contract/registry/caller-progress.js';
 import { type ServiceEvent, updateOf } from '../registry.js';
 import { FirstState } from './first-state.js';
 import { follow, type RoleContext } from './retries.js';
@@ -140,10 +140,7 @@ class WatchedInstances implements InstanceSource {
   }
 
   #apply(update: ServiceUpdate): void {
-    if (update.kind === 'full') this.#byId.clear();
-    else for (const id of update.removed) this.#byId.delete(id);
-    for (const instance of update.kind === 'full' ? update.instances : [...update.added, ...update.updated])
-      this.#byId.set(instance.id, instance);
+    applyUpdate(this.#byId, update);
     const instances = [...this.#byId.values()];
     this.#revision = update.revision;
     this.#notUp = new Set(instances.filter(({ status }) => status !== 'UP').map(({ id }) => id));

@@ -1,9 +1,11 @@
 import { CallerProgress, isTransient, type WatchOptions } from '@corral/api';
+import { applyUpdate } from '@corral/api/internal';
 import type { GroupStatus } from '@corral/failover';
 import { decodeRecord, encodeRecord, messageOf } from '@corral/primitives';
 import { isServing } from '@corral/probes';
 import { FileCopy, LocalCopy, ownHostName, Reach } from '@corral/recipes/internal';
 import type { CallerIdentity, ServiceInstance } from '@corral/registry';
+import { preferRegion } from '@corral/registry/internal';
 import { keepTrying, pauseUnlessAborted } from '@corral/timing';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -180,12 +182,9 @@ export class Discovery {
 
   async #followService(service: string, watch: Watch, options: WatchOptions): Promise<void> {
     const { api, region } = this.#options;
-    const known = new Map<string, ListedInstance & Pick<ServiceInstance, 'service'>>();
+    const known = new Map<string, ServiceInstance>();
     for await (const update of api.registry.watch({ service }, { ...options, progress: watch.template?.progress })) {
-      if (update.kind === 'full') known.clear();
-      else for (const id of update.removed) known.delete(id);
-      const written = update.kind === 'full' ? update.instances : [...update.added, ...update.updated];
-      for (const instance of written) known.set(instance.id, instance);
+      applyUpdate(known, update);
       if (update.stale && watch.value !== undefined) continue;
       const instances = [...known.values()];
       const unused = instances.filter(({ status }) => status !== 'UP').map(({ id }) => id);
@@ -216,19 +215,13 @@ export class Discovery {
  * those are listed.
  */
 export const serviceView = (instances: readonly ListedInstance[], region?: string): object[] =>
-  nearest(instances.filter(isServing), region)
+  preferRegion(instances.filter(isServing), region)
     .sort((a, b) => (a.id < b.id ? -1 : 1))
     .map(({ address, id, metadata, port, ports = {}, sslPort, tags = [], version, weight, zone }) => {
       const host = address.includes(':') ? `[${address}]` : address;
       const endpoint = (port ?? sslPort) === undefined ? host : `${host}:${port ?? sslPort}`;
       return { id, address, port, sslPort, ports, endpoint, zone, version, weight, tags, metadata };
     });
-
-/** This repeats the registry's `preferRegion`, so that a run that only talks to platforms need not load that package. */
-function nearest(instances: ListedInstance[], region: string | undefined): ListedInstance[] {
-  const own = instances.filter(({ metadata, zone }) => region !== undefined && (metadata['region'] ?? zone) === region);
-  return own.length > 0 ? own : instances;
-}
 
 const groupView = (active: GroupStatus['active']): object => ({
   active: active === undefined ? null : { id: active.id, address: active.address, token: active.token },
