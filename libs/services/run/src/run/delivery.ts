@@ -1,7 +1,7 @@
 import type { ApplyOutcome, RejectionReason } from '@corral/live-config';
 import { withdrawalOf } from '@corral/live-config/internal';
 import { Backoff, messageOf } from '@corral/primitives';
-import { Environment, type Stagger } from '@corral/sdk/internal';
+import { Environment, type Stagger, type Variables } from '@corral/sdk/internal';
 import { pauseUnlessAborted, withLimit } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import { isStalledByReload } from './known-programs.js';
@@ -10,7 +10,7 @@ import type { Discovery, Subject } from './output/discovery.js';
 import { rehearseWrite } from './output/file-writing.js';
 import type { Output, Outputs } from './output/outputs.js';
 import { withoutSecrets } from './output/secrets.js';
-import type { ErrorSources, Program, Variables } from './program.js';
+import type { ErrorSources, Program } from './program.js';
 import type { RejectionRetry } from './rejection-retry.js';
 import { numbersOf, type Release, type ReleaseTarget } from './release.js';
 import { Reloader } from './reload/reloader.js';

@@ -1,3 +1,4 @@
+import type { Variables } from '@corral/sdk/internal';
 import { type HostClock, pauseUnlessAborted, withLimit } from '@corral/timing';
 import { withOutput } from '../process/output-tail.js';
 import type { StartedProcess } from '../process/processes.js';
@@ -7,8 +8,6 @@ import { failureOf, type ProgramMonitor } from './program-monitor.js';
 
 const POLL_MS = 200;
 const RELOAD_MS_MAX = 30_000;
-
-export type Variables = Readonly<Record<string, string>>;
 
 export interface ProgramParts {
   readonly options: Pick<RunOptions, 'check' | 'command' | 'host' | 'logger' | 'reload' | 'stopSignal' | 'timing'>;

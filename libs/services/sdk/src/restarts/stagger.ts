@@ -1,7 +1,7 @@
 import { type Api, type Hold, isProblem, isTransient } from '@corral/api';
 import { isSame, type ReleaseNumbers } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
-import { servingOf } from '@corral/registry';
+import { type ServiceInstance, servingOf } from '@corral/registry';
 import { endsWithin, type HostClock, pauseUnlessAborted } from '@corral/timing';
 
 /** A drain without a fixed time is expected to take this long. */
@@ -59,16 +59,11 @@ export class Stagger {
 
   /** Whether an operator has taken this replica out of service. A restart would undo that, whereas an evacuation outlasts it. */
   async isDrained(signal?: AbortSignal): Promise<boolean> {
-    const { api, instance } = this.#options;
-    if (instance === undefined) return false;
-    const instances = await api.registry
-      .instances({ service: instance.service }, { signal, isObserver: true })
-      .catch(() => []);
-    const own = instances.find(({ id }) => id === instance.id);
+    const own = (await this.#instances(signal).catch(() => [])).find(({ id }) => id === this.#id);
     const serving = own && servingOf(own);
     if (serving?.isServing !== false) return false;
     if (serving.cause !== 'drained') return serving.cause === 'disabled';
-    const evacuated = await api.hosts.evacuations({}, { signal }).then(
+    const evacuated = await this.#options.api.hosts.evacuations({}, { signal }).then(
       ({ evacuations }) => evacuations,
       () => [],
     );
@@ -77,13 +72,14 @@ export class Stagger {
 
   /** Whether this replica and another one are serving, so that the other can take its calls. */
   async hasStandIn(signal: AbortSignal): Promise<boolean> {
-    const { api, instance } = this.#options;
-    if (instance === undefined) return false;
-    const all = await api.registry
-      .instances({ service: instance.service }, { signal, isObserver: true })
-      .catch(() => []);
-    const serving = all.filter((each) => servingOf(each).isServing);
-    return serving.length > 1 && serving.some(({ id }) => id === instance.id);
+    const serving = await this.#servingIds(signal).catch(() => []);
+    return serving.length > 1 && serving.some((id) => id === this.#id);
+  }
+
+  /** Whether no other replica would serve during a restart of this one. That is assumed while Corral is unreachable. */
+  async isLastServing(): Promise<boolean> {
+    const serving = await this.#servingIds().catch(() => undefined);
+    return serving === undefined || (serving.length === 1 && serving[0] === this.#id);
   }
 
   /** Resolves when it is this replica's turn to restart, and it is not drained. */
@@ -197,14 +193,23 @@ export class Stagger {
     const { api, config, instance } = this.#options;
     const ids = new Set(this.#id === undefined ? [] : [this.#id]);
     if (instance !== undefined) {
-      for (const { id } of await api.registry.instances({ service: instance.service }, { signal, isObserver: true }))
-        ids.add(id);
+      for (const { id } of await this.#instances(signal)) ids.add(id);
     } else if (config !== undefined) {
       const { application, namespace } = config;
       const { subscribers } = await api.config.subscribers({ namespace, application }, { signal });
       for (const { instanceId } of subscribers) ids.add(instanceId);
     }
     return [...ids].sort();
+  }
+
+  /** The instances of this replica's service. There are none if it registers no service. */
+  async #instances(signal?: AbortSignal): Promise<readonly ServiceInstance[]> {
+    const { api, instance } = this.#options;
+    return instance ? api.registry.instances({ service: instance.service }, { signal, isObserver: true }) : [];
+  }
+
+  async #servingIds(signal?: AbortSignal): Promise<string[]> {
+    return (await this.#instances(signal)).filter((each) => servingOf(each).isServing).map(({ id }) => id);
   }
 
   #limitFor(replicaCount: number): number {

@@ -2,7 +2,6 @@ import { logWarnings as log } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
 import { type Reservations, withdrawalOf } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
-import { servingOf } from '@corral/registry';
 import { pauseUnlessAborted } from '@corral/timing';
 import type { ChildProcess } from 'node:child_process';
 import { isDeepStrictEqual } from 'node:util';
@@ -157,14 +156,9 @@ export class Supervisor {
 
   /** Resolves with the reason why this replica may not restart now, if there is one. */
   async #obstacle(): Promise<string | undefined> {
-    const { api, identity } = this.#own;
-    const service = this.#status?.service;
-    if (service === undefined) return undefined;
-    if (await this.#stagger.isDrained()) return 'a restart would end its drain; enable the instance';
-    const instances = await api.registry.instances({ service }, { isObserver: true }).catch(() => undefined);
-    const serving = instances?.filter((instance) => servingOf(instance).isServing);
-    const isNeeded = serving === undefined || (serving.length === 1 && serving[0]!.id === identity.name);
-    return isNeeded ? 'no other replica serves meanwhile' : undefined;
+    const stagger = this.#stagger;
+    if (await stagger.isDrained()) return 'a restart would end its drain; enable the instance';
+    return (await stagger.isLastServing()) ? 'no other replica serves meanwhile' : undefined;
   }
 
   /** Starts the application on a release. If that fails, it returns to the last good one. @throws Error */
