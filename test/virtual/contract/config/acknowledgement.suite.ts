@@ -65,6 +65,22 @@ describe('acknowledgements over HTTP and gRPC', () => {
     expect(first?.data.values).toEqual({ x: 1 });
   });
 
+  it.each([
+    ['in fields', 'fields', { error: 'later', needsRestart: true, waitingKeys: ['x'] }],
+    ['only in its text, as one of 0.6.0 does', 'prose', { error: 'needs a restart to apply x' }],
+    ['with a list that is null', 'unset', { error: 'later', needsRestart: true, waitingKeys: null }],
+  ])('shows that a watcher waits for a restart, if it says so %s', async (_how, application, said) => {
+    await publish(application, 1);
+    const events = await api.events(`${scope(application)}/watch?acknowledge=true&instance=php-1`);
+    expect((await acknowledge(api, application, { revision: (await events.next())?.id, ...said })).status).toBe(204);
+    const waiting = application === 'unset' ? {} : { waitingKeys: ['x'] };
+    const failed = { release: 1, defaultsRelease: 0, error: said.error, needsRestart: true, ...waiting };
+    // The list is read where the report was written, because the member of the other platform may lag.
+    const { body } = await api.get(`${scope(application)}/subscribers`);
+    expect(body.subscribers).toEqual([expect.objectContaining({ failed })]);
+    events.close();
+  });
+
   it('sends a watcher again what it has seen and not acknowledged', async () => {
     const path = `${scope('again')}/watch?acknowledge=true&instance=php-1`;
     await publish('again', 1);
