@@ -53,6 +53,8 @@ export function sampleOf(group: Group, groupCount: number, release: number, isWa
 /** Takes the rounds of one stage. */
 export class StageSurvey {
   readonly #histories = new Map<string, RouteHistory>();
+  /** The groups in which an earlier controller was waiting while the canaries lacked a job or a route. */
+  readonly #takenOverUnseen = new Set<string>();
   #askedAtMs: number | undefined;
   #addedRound: number | undefined;
 
@@ -84,7 +86,9 @@ export class StageSurvey {
       const known = last?.groups.find((each) => each.group === group.key) ?? emptyComparison(group.key);
       if (isRepeated) return known;
       // The last look needs the whole time, so that begins again for a controller that has taken over.
-      const lookedAtMs = this.#histories.has(group.key) || known.isWaiting !== true ? (known.observedMs ?? 0) : 0;
+      const takesOver = !this.#histories.has(group.key) && known.isWaiting === true;
+      const lookedAtMs = takesOver ? 0 : (known.observedMs ?? 0);
+      if (takesOver && known.unseen !== undefined) this.#takenOverUnseen.add(group.key);
       const history = this.#histories.get(group.key) ?? new RouteHistory();
       this.#histories.set(group.key, history);
       const [canaries = [], others = []] = history.readings.take([own, peers], trialKey(trial), nowMs);
@@ -104,7 +108,8 @@ export class StageSurvey {
       };
       const isSilent = canaries.some((each) => each.state === 'silent');
       const objection = objectionOf(setAside, group, running);
-      const judged = judgeGroup(counted, { history, isSilent, lookedAtMs, objection }, state);
+      const inheritsUnseen = this.#takenOverUnseen.has(group.key);
+      const judged = judgeGroup(counted, { history, inheritsUnseen, isSilent, lookedAtMs, objection }, state);
       return { ...judged, routes: judged.routes?.slice(0, Math.ceil(SHOWN_ROUTES_MAX / groups.length)) };
     });
     // A group without a canary keeps its comparison, because the canary may only be restarting.

@@ -160,6 +160,16 @@ it.each([
   expect(reachingAt(100)).toMatchObject({ isStopped: false, second: 106, unseen: undefined });
 });
 
+it.each([
+  ['under one controller', undefined],
+  ['although another controller takes over', 100],
+])('names a pattern of which a broker gives the canary no message, %s', (_when, takeOverAtS) => {
+  // A producer that sends two patterns in turn gives each of two consumers only one of them.
+  const inTurn: Traffic = (counter, isOn) => counter.count('served', 4, `message ${isOn ? 'paid' : 'created'}`);
+  const takeOver = (stage: SimulatedStage) => void (stage.second === takeOverAtS && (stage.survey = new StageSurvey()));
+  expect(release(2, inTurn, takeOver)).toMatchObject({ isStopped: false, unseen: ['message created got no request'] });
+});
+
 it.each([1, 2])(
   'stops a release that breaks a job, although the canary had only %d of its ten earlier runs',
   (count) => {

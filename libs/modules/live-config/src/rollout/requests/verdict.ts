@@ -41,6 +41,8 @@ export interface Witnesses {
   /** Says that a caller has set a canary aside, and no peer. */
   readonly objection: string | undefined;
   readonly isSilent: boolean;
+  /** Whether this controller has taken over from one that waited while the canaries lacked a job or a route. */
+  readonly inheritsUnseen: boolean;
   /** The value of `observedMs` at the look before this one. */
   readonly lookedAtMs: number;
 }
@@ -54,7 +56,7 @@ export function symptomsOf({ allowRefusals, allowSlower }: JudgingOptions): Symp
 /** Judges a group whose sums include the last period. */
 export function judgeGroup(counted: RequestComparison, witnesses: Witnesses, state: RolloutState): RequestComparison {
   const { canaries, observedMs = 0, others } = counted;
-  const { history, isSilent, lookedAtMs, objection: caller } = witnesses;
+  const { history, inheritsUnseen, isSilent, lookedAtMs, objection: caller } = witnesses;
   const { gate, gateTimeoutMs = GATE_TIMEOUT_MS_DEFAULT, soakMs } = stageOf(state);
   const lastMs = soakMs + Math.min(DOUBT_MS_MAX, gateTimeoutMs / 2);
   const isOver = observedMs >= lastMs;
@@ -72,12 +74,13 @@ export function judgeGroup(counted: RequestComparison, witnesses: Witnesses, sta
   if (first?.level === 'proven') return { ...judged, result: 'fail', objection: first.text, symptom: first.symptom };
   if (rule.isLast && caller !== undefined) return { ...judged, result: 'fail', objection: caller };
 
-  // A controller that has taken over must first see for itself what its predecessor has doubted.
-  const inherited = windows[0]!.ms < failureMs && counted.isWaiting === true ? counted.objection : undefined;
+  // A controller that has taken over must first see for itself what its predecessor has doubted or missed.
+  const isEarly = windows[0]!.ms < failureMs;
+  const inherited = isEarly && counted.isWaiting === true ? counted.objection : undefined;
   const doubt = first?.text ?? caller ?? inherited;
   // The gate `requests` rolls back a release that does not pass, which a doubt does not justify.
   const objection = gate !== AUTO && isOver ? undefined : (doubt ?? slowAlone?.text);
-  const isComplete = !isSilent && (!isAwaiting || isOver);
+  const isComplete = !isSilent && (isOver || !(isAwaiting || (isEarly && inheritsUnseen)));
   const hasOutage = others.total >= OUTAGE_REQUESTS_MIN && others.failed >= MARGIN * others.total;
   const isClear = objection === undefined && isComplete && (!hasOutage || isOver);
   if (isClear && losesFew(counted)) return { ...judged, result: 'pass', objection };
