@@ -26,7 +26,11 @@ type Start = (folder: string, port: number, otherPorts: readonly number[]) => Pr
 
 async function started(ready: RegExp, ...command: ConstructorParameters<typeof TestProcess>): Promise<TestProcess> {
   const server = new TestProcess(...command);
-  await server.untilOutput(ready, 120_000);
+  await server.untilOutput(ready, 120_000).catch(async (error: unknown) => {
+    // A server that went on starting would take the CPU from the later tests.
+    await server.kill();
+    throw error;
+  });
   return server;
 }
 
@@ -36,6 +40,8 @@ const rabbitmq: Start = async (folder, port, [mapperPort, nodePort]) => {
   writeFileSync(join(folder, 'plugins'), '[].');
   const environment = {
     HOME: folder,
+    // The script then replaces itself with Erlang, which would otherwise survive a SIGKILL of the script.
+    RUNNING_UNDER_SYSTEMD: 'true',
     ERL_EPMD_PORT: String(mapperPort),
     RABBITMQ_NODENAME: 'test@localhost',
     RABBITMQ_NODE_IP_ADDRESS: '127.0.0.1',
