@@ -4,7 +4,7 @@ import type { Coordinator } from '../server/coordinator.js';
 import type { AdminCommand, CommandContext, CommandFields, IndependentCommand } from './command.js';
 import { briefConnection, connectionCommands, listedConnections } from './connection-commands.js';
 
-// Commands about the server as a whole.
+// This file runs the admin port's commands, and defines those about the whole server.
 
 /** ZooKeeper tells about the sizes of replies here; Corral does not count them. */
 const NO_BUFFER_SIZES = { last_buffer_size: -1, min_buffer_size: -1, max_buffer_size: -1 };

@@ -96,7 +96,7 @@ function headOf(options: RequestOptions, onConnect?: () => void): Promise<Head> 
   });
 }
 
-// This file decides where a redirect leads an HTTP probe. It is pure.
+// This section decides where a redirect leads a probe. It is pure.
 
 /** A hop is one request of a probe. It has no host, because a probe never leaves that of its target. */
 interface Hop {

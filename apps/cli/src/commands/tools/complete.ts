@@ -2,7 +2,7 @@ import { Argument } from '@commander-js/extra-typings';
 import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { printLines } from '../../print-lines.js';
 
-// What `corral completion` prints around the scripts of the library.
+// `corral completion` prints a shell's script, and `corral complete` answers it.
 
 /**
  * For bash, without the package bash-completion. Bash divides words at colons, too, so the line is divided here, and what stands before the last colon is taken

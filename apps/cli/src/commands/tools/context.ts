@@ -130,7 +130,7 @@ function warnOfVariables(): void {
     console.error(`corral: variables take precedence over the current context; run: unset ${names.join(' ')}`);
 }
 
-// Writing has a file of its own, because every command reads the contexts, and none should wait for the storage package to load.
+// Contexts are written here, and not where every command reads them, so that only this command waits for the storage package to load.
 
 /** Replaces the file at once, with one that only its owner can read. */
 function writeContexts(contexts: Contexts): void {

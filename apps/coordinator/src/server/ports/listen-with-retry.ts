@@ -1,4 +1,4 @@
-/** Waits for the own address of a member: the host name of a new pod has none at first. */
+/** Chooses the host to listen on, and waits for its address, which a new pod lacks at first. */
 import { errorCodeOf, type Logger, messageOf } from '@corral/primitives';
 import { setTimeout as sleep } from 'node:timers/promises';
 

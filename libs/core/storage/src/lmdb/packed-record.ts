@@ -11,8 +11,8 @@ import {
 } from '@corral/znode';
 import { allocate } from '../allocate.js';
 
-// Variable-length integers: seven bits per byte, lowest first; the top bit marks continuation. No shifts beyond
-// 31 bits, because zxids and times are longer; a double holds 53.
+// Records are packed with the varints of this section: seven bits per byte, lowest first; the top bit marks continuation.
+// Zxids and times are too long for shifts, which hold 31 bits; a double holds 53.
 
 const MORE = 0x80;
 /** What four bytes hold. */

@@ -175,7 +175,7 @@ export class RollCalls {
   }
 }
 
-// This file defines what a platform publishes about roll calls, in its entry in the list of platforms. It does no I/O.
+// This section defines what a platform publishes about roll calls, in its entry in the list of platforms.
 
 interface Question {
   /** Each question of a platform has a higher number than its last one. */

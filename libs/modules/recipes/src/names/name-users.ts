@@ -1,4 +1,4 @@
-/** Decides whether two users of one name collide. The file is pure. */
+/** Lists the users of a name in znodes, and decides whether two collide. */
 import { type Client, ConnectionLossError, NodeExistsError, NoNodeError, SessionExpiredError } from '@corral/client';
 import { JOBS_PATH } from '../jobs/job-turn.js';
 

@@ -1,4 +1,4 @@
-/** Chooses the named ports to register. Pure; `transport-address.ts` gathers the facts. */
+/** Chooses the named ports to register. It is pure; `transport-address.ts` in `@corral/nest` finds a microservice's address. */
 import type { ServiceOptions } from './service-options.js';
 
 /** A server of the application that listens. */

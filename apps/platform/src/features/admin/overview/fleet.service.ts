@@ -12,7 +12,7 @@ import type { Call } from '../../../core/operations/call.js';
 import { ServiceHistories } from '../../registry/history/service-histories.js';
 import type { ConditionList, DepartureList, HostList, ServiceCondition, ServiceDepartures } from '../responses.js';
 
-// Decides what is wrong with a service. Every page, list and metric uses this one rule, so that they cannot disagree. It does no I/O.
+// `conditionOf` decides what is wrong with a service. Every page, list and metric uses this pure rule, so that they cannot disagree.
 
 /** A new instance is not ready until its check has passed, which is no problem while others serve. */
 const START_MS = 15_000;

@@ -223,7 +223,7 @@ function stored(event: DescribedEvent, atMs: number): Omit<TimelineEvent, 'id'> 
   };
 }
 
-// This file keeps a flapping check from filling the timeline, whose size limit all teams share. It does no I/O.
+// This section keeps a flapping check from filling the timeline, whose size limit all teams share. It does no I/O.
 
 /** This many changes of one znode are recorded in full. The count starts again after the znode has been quiet for `QUIET_MS`. */
 const CHANGES_MAX = 20;

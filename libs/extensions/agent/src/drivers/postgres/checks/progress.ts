@@ -1,4 +1,4 @@
-/** Finds out what the work inside a server is waiting for. It only reads, so an idle server stays idle. */
+/** Finds out whether a server answers, and what its work waits for. It only reads, so an idle server stays idle. */
 import type { Observation, Waiting } from '@corral/failover';
 import { isIP } from 'node:net';
 import { activityOf } from '../../../tools/processes.js';

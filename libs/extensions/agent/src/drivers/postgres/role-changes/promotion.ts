@@ -1,4 +1,4 @@
-/** The three ways in which a server becomes the group's primary. */
+/** Makes a server the group's primary, and prepares its graceful stop. */
 import type { Position, Promotion, Standbys } from '@corral/failover';
 import { readIfExists } from '@corral/run';
 import { rmSync } from 'node:fs';
