@@ -3,7 +3,7 @@
  * cannot differ. It writes nothing, and has three rules:
  *
  * 1. A file changes only what has changed in that file (`merge-file.ts`).
- * 2. A value keeps its type (`editing/typed-value.ts`), and a secret stays secret (`keep-secrets.ts`).
+ * 2. A value keeps its type (`values/editing/typed-value.ts`), and a secret stays secret (`keep-secrets.ts`).
  * 3. A change that cannot take effect is refused (`refusals.ts`). `publisher.ts` adds the verdicts of schemas and of running replicas.
  */
 import { rewriteSecrets } from '../records/offload.js';

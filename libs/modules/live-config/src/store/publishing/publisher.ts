@@ -5,8 +5,8 @@
  * which it was validated. A publisher that loses a race builds its draft again, or reports a conflict. One that crashes leaves only
  * unreferenced content, which is collected after an hour.
  *
- * This file applies the namespace's policy and runs the steps. `plan/plan.ts` says what a change means, `release-check.ts`
- * validates the result, `plan/staging.ts` decides on a rollout, and `release-writer.ts` writes and retries.
+ * This file applies the namespace's policy and runs the steps. `release-changes.ts` asks `plan/plan.ts` what a change means,
+ * `plan/release-check.ts` validates the result, `plan/staging.ts` decides on a rollout, and `release-writer.ts` writes and retries.
  */
 import type { MultiOperation } from '@corral/client';
 import type { Logger } from '@corral/primitives';
