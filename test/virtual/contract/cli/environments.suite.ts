@@ -1,6 +1,6 @@
 /** Contexts, and the commands that work on single keys. */
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { ConfigStore, publish } from '@corral/live-config';
+import { ConfigStore, publish, type SnapshotValidator, subscribe } from '@corral/live-config';
 import { PlatformClient } from '@corral/platform-client';
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import type { CliStage } from './cli-stage.js';
@@ -61,7 +61,21 @@ export function environmentsSuite(stage: CliStage): void {
     const copyCount = requests.mock.calls.length - importCount;
     requests.mockRestore();
     expect(rows).toMatch(/app0 .*unchanged\n.*app1 .*would be released\n.*app2 .*would be released\n.*app3 .*failed/);
-    expect([importCount, code, copyCount]).toEqual([2, 0, 3]);
+    expect([importCount, code, copyCount]).toEqual([3, 0, 3]);
+  });
+
+  it('asks the surviving replicas about an import into a removed application', async () => {
+    const scope = { namespace: name, application: 'app' };
+    await stage.result(publish(stage.client, scope, 'a: 1'));
+    const validators: SnapshotValidator[] = [({ get }) => (get('a') === 2 ? [{ path: 'a', message: 'is even' }] : [])];
+    const replica = await stage.result(subscribe(stage.client, scope, { validators }));
+    await stage.result(new ConfigStore(stage.client).remove(scope, { force: true }));
+    mkdirSync(stage.file(`${name}-removed/app`), { recursive: true });
+    writeFileSync(stage.file(`${name}-removed/app/main.yaml`), 'a: 2');
+    const command = `config import corral ${stage.file(`${name}-removed`)} --namespace ${name}`;
+    const [code, rows] = await stage.run('platform', command);
+    await stage.result(replica.close());
+    expect([code, rows]).toEqual([1, expect.stringContaining('is even')]);
   });
 
   it('promotes only the chosen key between contexts, and records its source', async () => {

@@ -110,7 +110,7 @@ async function draftOf(stored: StoredScopes, imported: ImportedScope, target: Im
     const changed = changedOf(present, imported);
     if (namesOf(changed).length === 0) return { row };
     // The source vouches for the name and the values of an application that is new here.
-    const force = target.force === true || present.release === 0 || undefined;
+    const force = target.force === true || (await stored.isNew(scope)) || undefined;
     const release = { ...scope, changes: changed.documents, schemas: changed.schemas, force, expectedRelease };
     return { release, row: { ...row, documents: namesOf(changed) } };
   } catch (error) {
