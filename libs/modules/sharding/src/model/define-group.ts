@@ -40,8 +40,8 @@ export interface GroupOptions {
   /** How long a disconnected worker keeps its shards; 0 by default. Meanwhile no other worker serves those that have one replica. */
   readonly patienceMs?: number;
   /**
-   * The fraction of all workers that may vanish at once. If more do, and at least three, no shard moves. With 1, moves are never suspended.
-   * Default: 0.5.
+   * The fraction of all workers that may vanish at once. If more do, and at least three, their shards wait 30 s or `patienceMs`,
+   * whichever is longer. With 1, moves are never suspended. Default: 0.5.
    */
   readonly lostWorkersMax?: number;
   /** The limits on concurrent hand-offs. Default: 100 in total, 10 per worker and 100 per zone. */
