@@ -8,9 +8,9 @@ import { dirname, isAbsolute, join, relative } from 'node:path';
 import { rolldown } from 'rolldown';
 
 /** Only these entry points do something when they are imported. Any other module is left out of a chunk that uses none of its exports. */
-const HAS_EFFECTS = /\/dist\/(?:env|restart|background\/worker)\.js$/;
+const HAS_EFFECTS = /\/dist\/(?:env|restart|values\/background\/worker)\.js$/;
 /** `live-config` starts this file in threads. It looks for it in the package of its own code, which is the outer one once merged. */
-const WORKER = 'dist/background/worker.js';
+const WORKER = 'dist/values/background/worker.js';
 
 /** Replaces the code in a staged package. Each entry point keeps its file, which then leads into `dist/merged`. */
 export async function mergeModules(home, libraries) {
@@ -34,7 +34,7 @@ export async function mergeModules(home, libraries) {
   const merged = join(home, 'dist/merged');
   mkdirSync(merged);
   for (const { code, fileName } of output) writeFileSync(join(merged, fileName), code);
-  mkdirSync(dirname(join(home, WORKER)));
+  mkdirSync(dirname(join(home, WORKER)), { recursive: true });
   for (const [name, file] of [...Object.entries(input), ['worker', join(home, WORKER)]])
     writeFileSync(file, `export * from './${relative(dirname(file), merged).replaceAll('\\', '/')}/${name}.js';\n`);
 }

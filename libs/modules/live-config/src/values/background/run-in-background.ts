@@ -4,9 +4,9 @@ import { availableParallelism } from 'node:os';
 import * as errors from '../errors.js';
 import { limits } from '../limits.js';
 import type { Scope } from '../names.js';
+import { giveBack, takeThread } from '../thread-pool.js';
 import { nextTurn, workOf } from './pace.js';
 import { perform, type Task } from './tasks.js';
-import { giveBack, takeThread } from './thread-pool.js';
 import type { WorkerMessage } from './worker.js';
 
 interface Tenant {

@@ -28,7 +28,8 @@ export function giveBack(thread: Worker): void {
 
 function startThread(): Worker {
   // The thread runs built code, also in a program that runs from the sources.
-  const file = new URL('../../../dist/values/background/worker.js', import.meta.url);
+  // This file must stay two folders deep, because the path must also hold from `dist/cjs` and `dist/merged`.
+  const file = new URL('../../dist/values/background/worker.js', import.meta.url);
   const thread = new Worker(file, { execArgv: [], resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX } });
   return thread.on('error', () => forget(thread)).on('exit', () => forget(thread));
 }
