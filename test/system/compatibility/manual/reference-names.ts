@@ -32,6 +32,26 @@ export function namesOn(page: string, text: string): Set<string> {
   return new Set(names.map((name) => `${page}: ${name}`));
 }
 
+/** A field still exists if it has moved into a new type that its owner extends or contains. Returns such fields under their owners. */
+export function movedNamesOn(page: string, text: string, released: ReadonlySet<string>): string[] {
+  if (page in SYNTAXES) return [];
+  const sections = new Map(text.split(/^(?=### \w+$)/m).map((each) => [/^### (\w+)/.exec(each)?.[1] ?? '', each]));
+  const newTypesIn = (section: string): string[] =>
+    (
+      /^```typescript$[^]*?^```$/m
+        .exec(section)?.[0]
+        .replaceAll(/^ *\/?\*.*$/gm, '')
+        .match(/\b[A-Z]\w+/g) ?? []
+    ).filter((type) => sections.has(type) && !released.has(`${page}: ${type}`));
+  return [...sections].flatMap(([owner, section]) => {
+    const types = new Set(newTypesIn(section));
+    for (const type of types) for (const inner of newTypesIn(sections.get(type)!)) types.add(inner);
+    return [...types]
+      .flatMap((type) => namesIn(sections.get(type)!.split('\n'), LIBRARY))
+      .flatMap((name) => (name.includes(' > ') ? `${page}: ${owner} > ${name.split(' > ')[1]}` : []));
+  });
+}
+
 function namesIn(lines: readonly string[], syntax: Syntax): string[] {
   let owner: string | undefined;
   return lines.flatMap((line) => {

@@ -7,7 +7,7 @@ import { basename, join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { repositoryRoot } from '../../../harness/repository.js';
 import { EXCEPTIONS } from './exceptions.js';
-import { namesOn } from './reference-names.js';
+import { movedNamesOn, namesOn } from './reference-names.js';
 import { readReleased, releasedFiles } from './released-manual.js';
 
 const readToday = (file: string): string => readFileSync(join(repositoryRoot(), file), 'utf8');
@@ -18,7 +18,8 @@ const pages = releasedFiles()
   .filter(({ released }) => released.startsWith('<!-- Generated'));
 
 it.each(pages)('$file lacks only the names that are exceptions', ({ file, page, released }) => {
-  const [before, today] = [namesOn(page, released), namesOn(page, readToday(file))];
+  const [before, text] = [namesOn(page, released), readToday(file)];
+  const today = new Set([...namesOn(page, text), ...movedNamesOn(page, text, before)]);
   const excepted = EXCEPTIONS.flatMap(({ names = [] }) => names).filter((name) => name.startsWith(`${page}: `));
   expect(before.size).toBeGreaterThan(10);
   expect([...before].filter((name) => !today.has(name)).sort()).toEqual(excepted.sort());
