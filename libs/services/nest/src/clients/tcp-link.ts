@@ -60,6 +60,12 @@ function defineTcpLink(): TcpLinkClass {
     }
 
     request(packet: ReadPacket, onAnswer: (packet: WritePacket) => void): () => void {
+      // A system call costs a third of a message, so the requests of one turn of the event loop share one.
+      const socket = this.socket?.netSocket;
+      if (socket?.writableCorked === 0) {
+        socket.cork();
+        process.nextTick(() => socket.uncork());
+      }
       // The packet is copied, because the transport adds its id to it. On Node.js 20, adding to the result of a spread is many times slower.
       const forget = this.publish(Object.assign({}, packet), (answer) => {
         if (answer.isDisposed === true) forget();
@@ -69,6 +75,8 @@ function defineTcpLink(): TcpLinkClass {
     }
 
     async event(packet: ReadPacket): Promise<void> {
+      // The sender of an event may exit as soon as this resolves.
+      this.socket?.netSocket.uncork();
       await this.dispatchEvent(packet);
     }
 
