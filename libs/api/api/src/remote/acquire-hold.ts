@@ -68,7 +68,7 @@ export async function acquireHold(
     }
     const hold = new LeasedHold(connection, contender, contender.ttlMs, lease);
     try {
-      await hold.start(signal, despiteOutages);
+      await hold.start(askedMs, signal, despiteOutages);
       return hold;
     } catch (error) {
       // The lease has ended during an outage, so the process asks again.

@@ -25,8 +25,9 @@ const ask = () =>
   untilAnswered(connection, new AbortController().signal, () => connection.request('get', '/v1/registry/services', {}));
 
 it('keeps a hold while its token is rejected for a short time, but not beyond its lease', async () => {
+  await ask();
   const hold = new LeasedHold(connection, { kind: 'lock', name: 'report' }, LEASE.ttlMs, LEASE);
-  await hold.start(undefined);
+  await hold.start(connection.clock.nowMs(), undefined);
   isRejected = true;
   await jest.advanceTimersByTimeAsync(4000);
   isRejected = false;
@@ -34,6 +35,22 @@ it('keeps a hold while its token is rejected for a short time, but not beyond it
   expect(hold.signal.aborted).toBe(false);
   isRejected = true;
   await jest.advanceTimersByTimeAsync(LEASE.ttlMs);
+  expect(hold.signal.aborted).toBe(true);
+});
+
+it('counts a lease from the request for it, and renews it first only after a wait in line', async () => {
+  await ask();
+  isRejected = true;
+  const start = async (waitedMs: number) => {
+    const hold = new LeasedHold(connection, { kind: 'lock', name: 'report' }, LEASE.ttlMs, LEASE);
+    await hold.start(connection.clock.nowMs() - waitedMs, undefined);
+    return hold;
+  };
+  await expect(start(9000)).rejects.toMatchObject({ kind: 'unauthenticated' });
+  const hold = await start(2000);
+  await jest.advanceTimersByTimeAsync(7000);
+  expect(hold.signal.aborted).toBe(false);
+  await jest.advanceTimersByTimeAsync(1000);
   expect(hold.signal.aborted).toBe(true);
 });
 

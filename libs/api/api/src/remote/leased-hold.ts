@@ -25,6 +25,7 @@ export class LeasedHold implements Hold {
   readonly #lease: HoldRef;
   readonly #timeoutMs: number;
   readonly #lifetimeMs: number;
+  readonly #grantedMs: number;
   readonly #expiry: GrantExpiry;
   readonly #renewals = new EventTarget();
   #heldUntilMs = 0;
@@ -34,7 +35,7 @@ export class LeasedHold implements Hold {
     connection: Connection,
     { kind, name, routes }: Holdable & { readonly routes?: LeaseRoutes },
     ttlMs: number,
-    { fence, heartbeatEveryMs, leaseId }: HeldLease,
+    { fence, heartbeatEveryMs, leaseId, ttlMs: grantedMs }: HeldLease,
   ) {
     this.fence = fence;
     this.#connection = connection;
@@ -42,6 +43,7 @@ export class LeasedHold implements Hold {
     this.#lease = { kind, name, leaseId };
     this.#timeoutMs = Math.min(HEARTBEAT_MS_MAX, heartbeatEveryMs);
     this.#lifetimeMs = ttlMs;
+    this.#grantedMs = grantedMs;
     this.#expiry = new GrantExpiry(connection.clock, ttlMs, () =>
       this.#expiry.end(new ProblemError('fenced', `lost ${fence.path}: no platform renewed its lease in time`)),
     );
@@ -52,10 +54,19 @@ export class LeasedHold implements Hold {
     return this.#lease.leaseId;
   }
 
-  /** After a wait in line the age of the lease is unknown, so it is renewed first. `attempt` may repeat that renewal. */
-  async start(signal: AbortSignal | undefined, attempt = (renew: () => Promise<void>) => renew()): Promise<void> {
+  /**
+   * The lease's time counts from before the request for it. After a wait in line little of that is left, so the lease is renewed first.
+   * `attempt` may repeat that renewal.
+   */
+  async start(
+    askedAtMs: number,
+    signal: AbortSignal | undefined,
+    attempt = (renew: () => Promise<void>) => renew(),
+  ): Promise<void> {
     try {
-      await attempt(() => this.#renew(signal));
+      signal?.throwIfAborted();
+      if (this.#connection.clock.nowMs() - askedAtMs < this.#timeoutMs) this.#holdUntil(askedAtMs + this.#grantedMs);
+      else await attempt(() => this.#renew(signal));
     } catch (error) {
       await this.release().catch(() => undefined);
       throw error;
@@ -95,9 +106,13 @@ export class LeasedHold implements Hold {
     const askedAtMs = this.#connection.clock.nowMs();
     const { ttlMs } = await this.#routes.renew(this.#lease, { timeoutMs: this.#timeoutMs, signal });
     this.signal.throwIfAborted();
+    this.#holdUntil(askedAtMs + ttlMs);
+  }
+
+  #holdUntil(endMs: number): void {
     // A later attempt may have been answered first.
-    if (askedAtMs + ttlMs < this.#heldUntilMs) return;
-    this.#heldUntilMs = askedAtMs + ttlMs;
+    if (endMs < this.#heldUntilMs) return;
+    this.#heldUntilMs = endMs;
     this.#expiry.extend(this.#heldUntilMs);
     this.#renewals.dispatchEvent(new Event('renewed'));
   }
