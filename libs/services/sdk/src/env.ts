@@ -12,6 +12,7 @@ import {
   FROM_RELEASE,
   type LoadedVariables,
   loadedVariables,
+  ownProgram,
   ownVariables,
   READER,
   setLoadedVariables,
@@ -41,7 +42,11 @@ function ownFile(): string {
 function ask(failedOn?: ReleaseNumbers): SpawnSyncReturns<string> {
   const run = (nodeOptions: string | undefined): SpawnSyncReturns<string> =>
     spawnSync(process.execPath, [ownFile()], {
-      env: { ...process.env, [READER]: JSON.stringify({ failedOn }), NODE_OPTIONS: nodeOptions },
+      env: {
+        ...process.env,
+        [READER]: JSON.stringify({ failedOn, program: loadedVariables()?.program ?? ownProgram() }),
+        NODE_OPTIONS: nodeOptions,
+      },
       stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
       encoding: 'utf8',
       maxBuffer: RESULT_BYTES_MAX,
@@ -85,14 +90,14 @@ function load(): void {
   const values = Object.fromEntries(Object.entries(result.values).filter(([name]) => !Object.hasOwn(own, name)));
   Object.assign(process.env, values, { [FROM_RELEASE]: Object.keys(values).join() });
   const onSubscribed = result.watched && reportUntilSubscribed(result.watched, result.isBack);
-  setLoadedVariables(process.env['CORRAL_LOCAL'] ? {} : { values, own, onSubscribed });
+  setLoadedVariables(process.env['CORRAL_LOCAL'] ? {} : { values, own, program: ownProgram(), onSubscribed });
 }
 
 async function answer(): Promise<void> {
-  const { failedOn } = JSON.parse(process.env[READER]!) as { readonly failedOn?: ReleaseNumbers };
+  const { failedOn, program } = JSON.parse(process.env[READER]!) as { failedOn?: ReleaseNumbers; program: string };
   const { readVariables, reportFailedStart } = await import('./variables/read-variables.js');
-  if (failedOn === undefined) writeFileSync(RESULT_FD, JSON.stringify(await readVariables()));
-  else await reportFailedStart(failedOn).catch(() => undefined);
+  if (failedOn === undefined) writeFileSync(RESULT_FD, JSON.stringify(await readVariables(program)));
+  else await reportFailedStart(program, failedOn).catch(() => undefined);
   process.exit(0);
 }
 

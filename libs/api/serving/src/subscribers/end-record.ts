@@ -5,6 +5,7 @@ import {
   type EndingData,
   endingNameOf,
   numbersOf,
+  PROGRAM,
   releasesFor,
   type ScopeReader,
   trialKey,
@@ -50,6 +51,13 @@ export async function recordEnding(
   }
   const { defaultsRelease, release } = known.failed ?? known;
   given ??= { release, defaultsRelease };
-  const ending = { ending: how.ending, host: known.host, endedAtMs: clock.wallClockMs(), trials, given };
+  const ending = {
+    ending: how.ending,
+    host: known.host,
+    program: known.labels[PROGRAM],
+    endedAtMs: clock.wallClockMs(),
+    trials,
+    given,
+  };
   await writeEnding(client, reader.paths(scope), name, ending);
 }

@@ -99,7 +99,7 @@ export function releaseFor(current: CurrentRelease, instance: InstanceIdentity |
   const { rollout, stable, watch } = current;
   if (instance === undefined) return stable;
   if (rollout !== undefined && seesCandidate(rollout.state, instance)) return rollout.candidate;
-  return earlierReleaseFor(watch, instance.instanceId) ?? stable;
+  return earlierReleaseFor(watch, instance) ?? stable;
 }
 
 /** Where a scope stands by its current release. */

@@ -5,6 +5,8 @@ import type { EndedSubscriber } from './types.js';
 export interface EndingData extends Pick<EndedSubscriber, 'endedAtMs' | 'ending' | 'given' | 'host'> {
   /** The rollouts, as `trialKey` names them, whose release the subscriber had been given. */
   readonly trials: readonly string[];
+  /** The subscriber's label `PROGRAM`. */
+  readonly program?: string | undefined;
 }
 
 export interface Ending extends EndedSubscriber, EndingData {}
@@ -25,18 +27,20 @@ export function endingNameOf(
   return one.incarnation === undefined ? undefined : endingName(ackName(one.profiles, one.instanceId), one.incarnation);
 }
 
-export function encodeEnding({ endedAtMs, ending, given, host, trials }: EndingData): string {
-  return JSON.stringify({ ending, host, endedAtMs, trials, given });
+export function encodeEnding({ endedAtMs, ending, given, host, program, trials }: EndingData): string {
+  return JSON.stringify({ ending, host, endedAtMs, trials, given, program });
 }
 
 /** Decodes an ending. Subscribers write their endings themselves, so an unreadable one is ignored. */
 export function decodeEnding(application: string, name: string, data: Uint8Array): Ending | undefined {
   const at = name.lastIndexOf('@');
   try {
-    const { endedAtMs, ending, given, host, trials } = JSON.parse(Buffer.from(data).toString('utf8')) as EndingData;
+    const { endedAtMs, ending, given, host, program, trials } = JSON.parse(
+      Buffer.from(data).toString('utf8'),
+    ) as EndingData;
     if (at < 0 || !ENDINGS.includes(ending) || !Array.isArray(trials)) return undefined;
     const who = { application, ...partsOfAckName(name.slice(0, at)), incarnation: name.slice(at + 1) };
-    return { ...who, host, ending, endedAtMs, trials, ...(given && { given }) };
+    return { ...who, host, ending, endedAtMs, trials, ...(given && { given }), ...(program && { program }) };
   } catch {
     return undefined;
   }

@@ -1,9 +1,12 @@
 import type { ReleaseRef } from './content.js';
 import type { RequestSurvey } from './counts.js';
+import type { InstanceIdentity } from './rollout-spec.js';
 
 /** A release is watched for this long, unless it names another time. */
 export const WATCH_MS_DEFAULT = 600_000;
 export const [WATCH_MS_MIN, WATCH_MS_MAX] = [1000, 86_400_000];
+/** This label names what a subscriber runs, so that a replica which cannot start differs from a script which fails. */
+export const PROGRAM = 'corral.program';
 /** A suspected release keeps the alert firing for this long, unless another release follows. */
 const ALERT_MS = 3_600_000;
 /** A release inherits the watches of at most this many before it. */
@@ -31,6 +34,8 @@ export interface GoingBack extends ReleaseRef {
   readonly replicas: readonly string[];
   /** If replicas crash, only these stay on the release, so every process that starts goes back too. */
   readonly staying?: readonly string[] | undefined;
+  /** The programs of the replicas. A process that names another one is a script, and never goes back. */
+  readonly programs?: readonly string[] | undefined;
 }
 
 /** The observation of a release that is in force. */
@@ -87,9 +92,14 @@ export const continueWatch = (watch: ReleaseWatch | undefined, release = watch?.
   watch?.status === 'watching' ? { ...watch, release: release!, goingBack: undefined, survey: undefined } : undefined;
 
 /** Returns the earlier release if the instance is to run that one. */
-export function earlierReleaseFor(watch: ReleaseWatch | undefined, instanceId: string): ReleaseRef | undefined {
+export function earlierReleaseFor(
+  watch: ReleaseWatch | undefined,
+  { instanceId, labels }: InstanceIdentity,
+): ReleaseRef | undefined {
   const { goingBack: back } = watch ?? {};
-  const goesBack = back?.replicas.includes(instanceId) === true || back?.staying?.includes(instanceId) === false;
+  const isScript = labels[PROGRAM] !== undefined && back?.programs?.includes(labels[PROGRAM]) === false;
+  const goesBack =
+    back?.replicas.includes(instanceId) === true || (back?.staying?.includes(instanceId) === false && !isScript);
   return goesBack ? { release: back.release, record: back.record } : undefined;
 }
 

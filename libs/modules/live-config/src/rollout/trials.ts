@@ -47,7 +47,7 @@ export function countQuestionsOf(
     const key = rollout ? trialKey({ level, state: rollout.state }) : watchKey(level, watch!.release);
     const yieldsJobs = rollout
       ? !seesCandidate(rollout.state, instance)
-      : watch!.goingBack !== undefined && earlierReleaseFor(watch, instance.instanceId) === undefined;
+      : watch!.goingBack !== undefined && earlierReleaseFor(watch, instance) === undefined;
     return [
       { key, round: survey.round, byRoute: true, isCumulative: survey.isCumulative, ...(yieldsJobs && { yieldsJobs }) },
     ];

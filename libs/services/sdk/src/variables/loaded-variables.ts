@@ -1,5 +1,6 @@
-/** What `@corral/sdk/env` or a supervisor has loaded. The file imports no code, because it runs before the application. */
+/** What `@corral/sdk/env` or a supervisor has loaded. The file imports no code of Corral, because it runs before the application. */
 import type { ReleaseNumbers } from '@corral/live-config/internal';
+import { relative } from 'node:path';
 import type { Variables } from './variables.js';
 
 /** The state is global, because a bundler may give a program several copies of this module. */
@@ -16,11 +17,20 @@ export function ownVariables(loaded = process.env[FROM_RELEASE]?.split(',') ?? [
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !loaded.includes(name)));
 }
 
+/** Names what this process runs: its main file, with a subcommand such as `migrate`. Other arguments differ by replica, or are secret. */
+export function ownProgram(): string {
+  const [, file = '.', command = ''] = process.argv;
+  const name = `${relative('.', file)}${/^[a-z][a-z:-]{0,23}$/.test(command) ? `+${command}` : ''}`;
+  return name.replaceAll(/[^\w./+-]/g, '_').slice(-100) || 'node';
+}
+
 export interface LoadedVariables {
   /** The values are absent in the local mode, in which they never change. */
   readonly values?: Variables | undefined;
   /** The variables that the process has been given by others than Corral. They win over a release. */
   readonly own?: Readonly<Record<string, string | undefined>>;
+  /** What `ownProgram` returned before the application could change the working directory. */
+  readonly program?: string;
   /** Tells `/env` that the process now reports its own end. @throws Error if the process must start again on other variables */
   readonly onSubscribed?: ((given: ReleaseNumbers) => void) | undefined;
 }

@@ -1,6 +1,6 @@
 import { logWarnings } from '@corral/client/internal';
 import type { ConfigSnapshot, Scope, ScopeStatus } from '@corral/live-config';
-import { basesOf, isSame, type ReleaseNumbers } from '@corral/live-config/internal';
+import { basesOf, earlierReleaseFor, isSame, PROGRAM, type ReleaseNumbers } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
 import { defaultProcessName } from '@corral/recipes/internal';
 import { warnIfStale } from '../config/warn-if-stale.js';
@@ -21,7 +21,7 @@ export interface ReadVariables {
 export type ReadResult = ReadVariables | { readonly error: string };
 
 /** Reads the stable release, unless a watch tries an earlier one. A migration command must not be chosen as a canary, so no rollout sees it. */
-export async function readVariables(): Promise<ReadResult> {
+export async function readVariables(program: string): Promise<ReadResult> {
   try {
     const own = await openOwnConnection();
     const { current: stable } = await own.subscribe({
@@ -31,8 +31,9 @@ export async function readVariables(): Promise<ReadResult> {
     warnIfStale(stable, own.connection, logWarnings);
     const isReplica = stable.source === 'ensemble' && !isGuest() && !process.env['CORRAL_LOCAL'];
     const watches = isReplica ? await watchesOfVariables(own) : [];
-    const goesBack = watches.some(({ goingBack }) => goingBack?.staying?.includes(own.identity.name) === false);
-    const current = goesBack ? await visit(own).catch(() => stable) : stable;
+    const instance = { instanceId: own.identity.name, labels: { [PROGRAM]: program } };
+    const goesBack = watches.some((watch) => watch.goingBack?.staying && earlierReleaseFor(watch, instance));
+    const current = goesBack ? await visit(own, program).catch(() => stable) : stable;
     await own.connection.close();
     checkIsReleased(current, own.config);
     const values = variablesOf(current.values);
@@ -49,9 +50,9 @@ export async function readVariables(): Promise<ReadResult> {
 }
 
 /** Reports a process that has failed on these releases, unless a rollout has begun since, whose seat the report could take. */
-export async function reportFailedStart(releases: ReleaseNumbers): Promise<void> {
+export async function reportFailedStart(program: string, releases: ReleaseNumbers): Promise<void> {
   const own = await openOwnConnection();
-  if ((await watchesOfVariables(own)).length > 0) await visit(own, releases);
+  if ((await watchesOfVariables(own)).length > 0) await visit(own, program, releases);
   await own.connection.close();
 }
 
@@ -101,8 +102,9 @@ async function watchesOfVariables({ api, config }: OwnConnection): Promise<Watch
  * Subscribes for a moment, and returns the release that a new process is given. If that is `failedOn`, the subscriber ends as lost. It has a
  * name of its own, because a script may share `CORRAL_PROCESS_NAME` with a running replica.
  */
-async function visit(own: OwnConnection, failedOn?: ReleaseNumbers): Promise<ConfigSnapshot> {
-  const subscription = await own.subscribe({ ...CALL, instanceId: defaultProcessName(), localCopy: undefined });
+async function visit(own: OwnConnection, program: string, failedOn?: ReleaseNumbers): Promise<ConfigSnapshot> {
+  const visitor = { instanceId: defaultProcessName(), labels: { [PROGRAM]: program } };
+  const subscription = await own.subscribe({ ...CALL, ...visitor, localCopy: undefined });
   const { current } = subscription;
   await subscription.close?.({ isFailure: failedOn !== undefined && isSame(current, failedOn) });
   return current;

@@ -6,6 +6,7 @@
 import type { Ack } from '../../records/ack.js';
 import { NO_RELEASE, type ReleaseNumbers } from '../../records/acknowledgement.js';
 import type { Ending } from '../../records/ending.js';
+import { PROGRAM } from '../../records/release-watch.js';
 import { type Group, isRegistered } from '../groups.js';
 import type { Reading } from '../requests/readings.js';
 import { FAILURE_MS } from '../requests/verdict.js';
@@ -14,8 +15,6 @@ import type { Suspicion } from './experiment.js';
 
 /** In a large fleet some process always ends, so at least this share of an application must crash. */
 const CRASHED_SHARE_MIN = 0.05;
-/** Fewer abrupt endings in a service that lacks a replica may be those of migrations. */
-const CRASH_LOOP_MIN = 3;
 /** The earlier release must keep a replica alive for three times as long as the release did, within these bounds. */
 const [SURVIVAL_MS_MIN, SURVIVAL_MS_MAX] = [30_000, 180_000];
 
@@ -36,6 +35,7 @@ const keyOf = ({ incarnation, instanceId }: Process): string => `${instanceId}@$
 /**
  * A script or a migration also reads the configuration, and often ends without closing its subscription, which is no crash of the service.
  * So a replica is a registered instance, or a worker that was there when the watch began. One that an operator has drained is none any more.
+ * A process that ends before it can register was meant to be a replica if it runs the program of one.
  */
 export class ReplicaRoll {
   readonly #replicas = new Set<string>();
@@ -47,27 +47,32 @@ export class ReplicaRoll {
   readonly #settled = new Set<string>();
   /** What each process has last reported. */
   readonly #reported = new Map<string, ReleaseNumbers & Pick<Ack, 'restartPending'>>();
-  /** The application of each replica that was there when the watch began. */
-  #first: string[] | undefined;
+  /** The programs of each application's replicas. */
+  readonly #programs = new Map<string, Set<string>>();
+  #hasBegun = false;
 
   /** `ended` are processes that the release may have killed before the watch could see them. */
   note(groups: readonly Group[], ended: readonly Ending[]): void {
-    const members = groups.flatMap((group) => [...group.members]);
-    for (const one of this.#first ? [] : [...ended, ...members.map(([each]) => each)])
+    const members = groups.flatMap(({ application, members: own }) =>
+      [...own].map(([one, duty]) => ({ application, one, duty })),
+    );
+    for (const one of this.#hasBegun ? [] : [...ended, ...members.map((each) => each.one)])
       this.#founders.add(one.instanceId).add(keyOf(one));
-    for (const one of this.#first ? [] : ended) this.#replicas.add(keyOf(one));
-    for (const [one, duty] of members) {
+    for (const one of this.#hasBegun ? [] : ended) this.#enrol(one.application, one, one.program);
+    for (const { application, duty, one } of members) {
       const { defaultsRelease, release, restartPending } = one;
       this.#reported.set(keyOf(one), { release, defaultsRelease, restartPending });
       if (restartPending === true) this.#settled.add(keyOf(one));
       if (duty.duty === 'withheld') this.#replicas.delete(keyOf(one));
-      else if (isRegistered(duty) || (!this.#first && duty.isAssumed === true)) this.#replicas.add(keyOf(one));
+      else if (isRegistered(duty) || (!this.#hasBegun && duty.isAssumed === true))
+        this.#enrol(application, one, one.labels[PROGRAM]);
     }
-    this.#first ??= groups.flatMap((group) => this.#standingIn(group).map(() => group.application));
+    this.#hasBegun = true;
   }
 
-  #standingIn({ members }: Group): Ack[] {
-    return [...members.keys()].filter((one) => this.#replicas.has(keyOf(one)) || this.#settled.has(keyOf(one)));
+  #enrol(application: string, one: Process, program: string | undefined): void {
+    this.#replicas.add(keyOf(one));
+    if (program !== undefined) this.#programs.set(application, new Set(this.#programs.get(application)).add(program));
   }
 
   lastReportOf(one: Process): ReleaseNumbers {
@@ -94,13 +99,12 @@ export class ReplicaRoll {
     const succeeded = endings
       .filter((one) => one.ending === 'lost' && this.#founders.has(keyOf(one)) && !serving.has(one.instanceId))
       .slice(0, [...serving].filter((name) => !this.#founders.has(name)).length);
-    // Once a replica has crashed or has been stopped, its successors may crash before they can register.
-    const wanted = this.#first!.filter((application) => application === group).length || 1;
-    const isDown = groups.flatMap((each) => this.#standingIn(each)).length < wanted;
-    const isShort =
-      (isDown && open.length >= CRASH_LOOP_MIN) ||
-      endings.some((one) => this.#replicas.has(keyOf(one)) && !succeeded.includes(one));
-    const crashed = open.filter((one) => !succeeded.includes(one) && (isShort || this.#replicas.has(keyOf(one))));
+    // Where no program is named, a process counts as a successor once a replica has crashed.
+    const isShort = endings.some((one) => this.#replicas.has(keyOf(one)) && !succeeded.includes(one));
+    const programs = this.#programs.get(group);
+    const isReplica = (one: Ending): boolean =>
+      this.#replicas.has(keyOf(one)) || (programs && one.program !== undefined ? programs.has(one.program) : isShort);
+    const crashed = open.filter((one) => !succeeded.includes(one) && isReplica(one));
     if (crashed.length <= 2 * usual.length || crashed.length < CRASHED_SHARE_MIN * members.length) return undefined;
 
     const lifeMsOf = (one: Ending): number => (one.endedAtMs ?? NaN) - (this.#sinceMs.get(keyOf(one)) ?? NaN);
@@ -122,6 +126,7 @@ export class ReplicaRoll {
     return {
       group,
       crashed: names,
+      programs: programs && [...programs],
       text: `${listed(names)} of ${group} ended abruptly, as in a crash or a stop that does not close Corral`,
       survivalMs: isLikely ? Math.min(SURVIVAL_MS_MAX, Math.max(SURVIVAL_MS_MIN, 3 * lifeMs)) : undefined,
       bystanders: isAtStart

@@ -31,6 +31,7 @@ export interface Suspicion {
   /** How long a replica must survive on the earlier release. It is absent if the crashes prove nothing. */
   readonly survivalMs?: number | undefined;
   readonly crashed?: readonly string[];
+  readonly programs?: readonly string[] | undefined;
   /** If only new processes have crashed, these are the older ones, which show nothing by surviving. */
   readonly bystanders?: ReadonlySet<string> | undefined;
   /** Whether a running process would soon crash again on the release, if that is the cause. A leak or a bad start would not show. */
@@ -67,7 +68,12 @@ export class Experiment {
     const { base, count, ranked, staying, suspicion } = this.setup;
     if (suspicion.finding && this.returned.length > 0) return undefined;
     const replicas = ranked.slice(0, count).filter((name) => !this.returned.includes(name));
-    return { ...base, replicas, staying: staying && [...new Set([...staying, ...this.returned])] };
+    return {
+      ...base,
+      replicas,
+      programs: suspicion.programs,
+      staying: staying && [...new Set([...staying, ...this.returned])],
+    };
   }
 
   /** Takes the readings of one round. Once there is a result, it returns that in words. */

@@ -2,7 +2,7 @@ import type { HostClock } from '@corral/timing';
 import type { Ack } from '../../records/ack.js';
 import type { Ending } from '../../records/ending.js';
 import type { ReleaseRef } from '../../records/record.js';
-import { basesOf, earlierReleaseFor, type ReleaseWatch, startWatch } from '../../records/release-watch.js';
+import { basesOf, earlierReleaseFor, PROGRAM, type ReleaseWatch, startWatch } from '../../records/release-watch.js';
 import type { Duty } from '../groups.js';
 import { RequestCounter } from '../requests/request-counter.js';
 import { countQuestionsOf } from '../trials.js';
@@ -16,6 +16,7 @@ export interface SimulatedReplica {
   readonly incarnation: string;
   readonly counter: RequestCounter;
   readonly duty: Duty;
+  readonly labels: Readonly<Record<string, string>>;
   release: number;
   /** When the process took its release. */
   sinceS: number;
@@ -44,10 +45,11 @@ export class SimulatedFleet {
     return this.replicas.filter(({ diedAtS }) => diedAtS === undefined);
   }
 
-  start(name: string, duty: Duty = { duty: 'serving' }): SimulatedReplica {
+  start(name: string, duty: Duty = { duty: 'serving' }, program = 'main.js'): SimulatedReplica {
     for (const old of this.replicas.filter((each) => each.name === name)) this.#end(old, 'replaced');
     const counter = new RequestCounter({ nowMs: () => this.second * 1000 } as HostClock);
-    const replica = { name, incarnation: String((this.#startCount += 1)), counter, duty, release: 0, sinceS: 0 };
+    const [incarnation, labels] = [String((this.#startCount += 1)), { [PROGRAM]: program }];
+    const replica = { name, incarnation, counter, duty, labels, release: 0, sinceS: 0 };
     this.replicas.push(replica);
     this.follow(replica);
     return replica;
@@ -55,7 +57,8 @@ export class SimulatedFleet {
 
   follow(
     replica: SimulatedReplica,
-    release = earlierReleaseFor(this.watch, replica.name)?.release ?? this.#stable,
+    release = earlierReleaseFor(this.watch, { instanceId: replica.name, labels: replica.labels })?.release ??
+      this.#stable,
   ): void {
     if (release === replica.release || replica.restartPending === true) return;
     Object.assign(replica, { release, sinceS: this.second });
@@ -85,7 +88,7 @@ export class SimulatedFleet {
   #end(old: SimulatedReplica, ending: Ending['ending']): void {
     const [{ incarnation, name: instanceId }, endedAtMs] = [old, this.second * 1000];
     const release = old.restartPending === true ? this.#stable : old.release;
-    const who = { application: 'web', instanceId, incarnation, profiles: [], trials: [] };
+    const who = { application: 'web', instanceId, incarnation, profiles: [], trials: [], program: old.labels[PROGRAM] };
     this.endings.push({ ...who, ending, endedAtMs, given: { release, defaultsRelease: 0 } });
     this.replicas = this.replicas.filter((each) => each !== old);
   }
@@ -95,11 +98,13 @@ export class SimulatedFleet {
     this.judge.noteRelease(this.#stable);
     if (!this.judge.isDue(nowMs)) return;
     const members = new Map(
-      this.replicas.map(({ counter, duty, incarnation, name: instanceId, release, restartPending }): [Ack, Duty] => {
-        const details = { counts: counter.answers, abilities: { countsRequests: true, validates: true } };
-        const who = { instanceId, incarnation, profiles: [], labels: {} };
-        return [{ ...who, release, defaultsRelease: 0, restartPending, details }, duty];
-      }),
+      this.replicas.map(
+        ({ counter, duty, incarnation, labels, name: instanceId, release, restartPending }): [Ack, Duty] => {
+          const details = { counts: counter.answers, abilities: { countsRequests: true, validates: true } };
+          const who = { instanceId, incarnation, profiles: [], labels };
+          return [{ ...who, release, defaultsRelease: 0, restartPending, details }, duty];
+        },
+      ),
     );
     const groups =
       members.size === 0 ? [] : [{ key: 'web', application: 'web', profiles: [], isAffected: true, members }];

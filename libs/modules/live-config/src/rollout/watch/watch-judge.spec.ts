@@ -253,6 +253,25 @@ it('rolls back a release on which the stopped replicas cannot start again, and n
   expect(watch(2, () => ({}), restart).restores).toBe(1);
 });
 
+it.each([
+  ['rolls back a release on which a deployment cannot start its first new replica', ['main.js'], 1],
+  ['keeps a release on which only a script fails', ['migrate.js'], undefined],
+  ['gives a script the release while new replicas go back', ['main.js', 'migrate.js'], 1],
+])('%s, while the old replicas serve', (_name, programs, restores) => {
+  const [ofScripts, serving] = [new Set<number>(), new Set<string>()];
+  const surge = (fleet: SimulatedFleet): void => {
+    if (fleet.second === -1) for (const each of fleet.alive) each.restartPending = true;
+    if (fleet.second < 20 || fleet.second % 5 !== 0) return;
+    for (const program of programs.filter((each) => !serving.has(each))) {
+      const started = fleet.start(`${program}-${fleet.second}`, { duty: 'unregistered' }, program);
+      if (program !== 'main.js') ofScripts.add(started.release);
+      if (started.release === 2) started.diedAtS = -60;
+      else serving.add(Object.assign(started, { duty: { duty: 'serving' } }).labels['corral.program']!);
+    }
+  };
+  expect([watch(2, () => ({}), surge).restores, ofScripts.has(1)]).toEqual([restores, false]);
+});
+
 describe.each([false, true])(
   'if one replica of three is stopped (the others need a restart: %s), the watch',
   (isPending) => {
@@ -312,7 +331,7 @@ it('passes a release if the replicas are stopped for two scripts that do not clo
   const migrate = (fleet: SimulatedFleet): void => {
     if (fleet.second === 20) fleet.replicas = [];
     if (fleet.second === 30 || fleet.second === 40)
-      fleet.start(`script-${fleet.second}`, { duty: 'serving', isAssumed: true }).diedAtS = fleet.second;
+      fleet.start(`script-${fleet.second}`, { duty: 'serving', isAssumed: true }, 'migrate.js').diedAtS = fleet.second;
     if (fleet.second === 120) fleet.start('web-0');
   };
   expect(watch(1, () => ({}), migrate).status).toBe('passed');
@@ -322,7 +341,7 @@ it('takes no script for a replica', () => {
   const runScript = (fleet: SimulatedFleet): unknown =>
     fleet.second > 0 &&
     fleet.second % 60 === 1 &&
-    (fleet.start(`script-${fleet.second}`, { duty: 'unregistered' }).diedAtS = fleet.second);
+    (fleet.start(`script-${fleet.second}`, { duty: 'unregistered' }, 'migrate.js').diedAtS = fleet.second);
   expect(watch(2, () => ({}), runScript).status).toBe('passed');
 });
 

@@ -107,7 +107,7 @@ export class Subscribers {
   /** The latest endings of each application. */
   async ended(scope: Scope, signal?: AbortSignal): Promise<EndedSubscriber[]> {
     const counts = new Map<string, number>();
-    return (await this.census(scope, signal)).endings.flatMap(({ trials: _trials, ...ended }) => {
+    return (await this.census(scope, signal)).endings.flatMap(({ program: _program, trials: _trials, ...ended }) => {
       const count = (counts.get(ended.application) ?? 0) + 1;
       counts.set(ended.application, count);
       return count > ENDINGS_RETAINED ? [] : [ended];

@@ -5,6 +5,7 @@ import { messageOf } from '@corral/primitives';
 import { pauseUnlessAborted } from '@corral/timing';
 import { type AckDetails, cutError } from '../../records/ack.js';
 import { NO_RELEASE, type ReleaseNumbers, toDetails } from '../../records/acknowledgement.js';
+import { PROGRAM } from '../../records/release-watch.js';
 import { ackName } from '../../records/paths.js';
 import type { InstanceIdentity } from '../../records/rollout-spec.js';
 import type { Removal } from '../../records/types.js';
@@ -86,6 +87,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
       paths: reader.paths(scope),
       name,
       ...settings.process,
+      program: identity.labels[PROGRAM],
       given: () => this.wanted && numbersOf(this.wanted),
       clock,
       random,

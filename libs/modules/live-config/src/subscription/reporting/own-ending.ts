@@ -17,6 +17,7 @@ export interface OwnEndingInputs {
   readonly name: string;
   readonly incarnation: string;
   readonly host: string | undefined;
+  readonly program: string | undefined;
   /** The releases that the subscriber is to run now, if that is known. */
   readonly given: () => ReleaseNumbers | undefined;
   readonly clock: HostClock;
@@ -63,11 +64,11 @@ export class OwnEnding {
 
   /** Writes the ending. Call it only while the subscriber's record exists, because an ending without a record counts as real. */
   async write(signal: AbortSignal): Promise<void> {
-    const { client, host, paths, random } = this.#in;
+    const { client, host, paths, program, random } = this.#in;
     const [before, session, trials, given] = [this.#written, client.sessionId, this.#trials, this.#given];
     if (this.#isFinal || (before?.session === session && before.trials === trials && before.given === given)) return;
     try {
-      await writeEnding(client, paths, this.#name, { ending: 'lost', host, trials, given }, signal);
+      await writeEnding(client, paths, this.#name, { ending: 'lost', host, program, trials, given }, signal);
       this.#isDenied = false;
       if (before === undefined && random() < 1 / PRUNE_EVERY)
         pruneEndings(client, paths, signal).catch(() => undefined);
@@ -100,10 +101,17 @@ export class OwnEnding {
    * closed.
    */
   async finish(ending: EndingData['ending']): Promise<void> {
-    const { client, clock, given, host, paths } = this.#in;
+    const { client, clock, given, host, paths, program } = this.#in;
     if (this.#isFinal) return;
     this.#isFinal = true;
-    const data = encodeEnding({ ending, host, endedAtMs: clock.wallClockMs(), trials: this.#trials, given: given() });
+    const data = encodeEnding({
+      ending,
+      host,
+      program,
+      endedAtMs: clock.wallClockMs(),
+      trials: this.#trials,
+      given: given(),
+    });
     await client.set(`${paths.endings}/${this.#name}`, data).catch(() => undefined);
   }
 
