@@ -51,7 +51,6 @@ export { canaryFinder, processFinder, setAsideFinder } from './direct/subscriber
 export * from './in-batches.js';
 export { localAuthor } from './local-author.js';
 export { stuckInWords } from './release-wait/await-release.js';
-export { readRelease } from './remote/config.js';
 export { remoteProblem } from './remote/connection.js';
 export * from './traffic/answer-traffic.js';
 export * from './traffic/traffic-meter.js';

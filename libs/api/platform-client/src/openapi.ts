@@ -82,6 +82,37 @@ export interface paths {
       readonly 200: components['schemas']['KeyComparison'];
     };
   };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/keys/explain': {
+    readonly post: {
+      readonly body: components['schemas']['RevealKeyDto'];
+      readonly 200: {
+        readonly name: string;
+        readonly setBy: {
+          readonly approvedBy?: string;
+          readonly author: string;
+          readonly comment: string;
+          readonly createdAtMs: number;
+          readonly release: number;
+          readonly source?: { readonly plan: string; readonly commit?: string };
+          readonly scope: string;
+          readonly document: string;
+          readonly value: unknown;
+        };
+        readonly overrides: readonly {
+          readonly approvedBy?: string;
+          readonly author: string;
+          readonly comment: string;
+          readonly createdAtMs: number;
+          readonly release: number;
+          readonly source?: { readonly plan: string; readonly commit?: string };
+          readonly scope: string;
+          readonly document: string;
+          readonly value: unknown;
+        }[];
+        readonly caveats: readonly string[];
+      };
+    };
+  };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/keys/reveal': {
     readonly post: {
       readonly body: components['schemas']['RevealKeyDto'];
@@ -2541,6 +2572,7 @@ export interface components {
             };
             readonly replicas: readonly string[];
             readonly staying?: readonly string[];
+            readonly programs?: readonly string[];
           };
           readonly result?: string;
           readonly restores?: number;
@@ -2614,6 +2646,7 @@ export interface components {
           };
           readonly replicas: readonly string[];
           readonly staying?: readonly string[];
+          readonly programs?: readonly string[];
         };
         readonly result?: string;
         readonly restores?: number;

@@ -71,6 +71,9 @@ describe.each(WAYS)('every operation, %s', (way) => {
     expect(await call('config.reencrypt', cart)).toEqual({});
     expect(await call('config.revealValue', { ...cart, path: 'password' })).toEqual({ value: 's3cret' });
     expect((await call('config.keys', cart)).keys).toMatchObject([{ name: 'n', value: 2 }, { text: '{encrypted}' }]);
+    expect(await call('config.explainKey', { ...cart, key: 'password' })).toMatchObject({
+      setBy: { document: 'main', value: '{encrypted}' },
+    });
     expect(await call('config.revealKey', { ...cart, key: 'password' })).toEqual({ text: '{encrypt}s3cret' });
     expect(await call('config.searchKeys', { text: 'password', namespace: 'shop' })).toMatchObject({ total: 1 });
     expect(

@@ -29,6 +29,7 @@ import { applicationOf, DEFAULTS } from '../contract/config/scope.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
 import { inBatches } from '../in-batches.js';
 import { type Actor, DirectCalls, type DirectCall, type DirectParts, type Implementation } from './calls.js';
+import { explainKey } from './explain-key.js';
 import { listScopes, readContents, readScopeContents } from './scope-lists.js';
 import { canaryFinder } from './subscriber-processes.js';
 
@@ -128,6 +129,7 @@ const documents = (
 const keys = (store: ConfigStore, recorded: Recorder, mayRead: ScopeFilter): Implementation<KeyOperations> => ({
   keys: ({ profiles, ...scope }, { signal }) => store.keys.list(scope, { profiles, signal }),
   compareKeys: ({ profiles, source, ...scope }, { signal }) => store.keys.compare(scope, source, { profiles, signal }),
+  explainKey: (request, { signal }) => explainKey(store, request, { signal }),
   revealKey: async ({ key, profiles, ...scope }, call) =>
     recorded(scope, call, `revealed ${key}`, {
       text: await store.keys.reveal(scope, key, { profiles, signal: call.signal }),

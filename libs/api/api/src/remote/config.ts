@@ -65,7 +65,7 @@ function checked<T>(check: () => T): T {
  * Reads the stored documents of the current release that apply to these profiles, by default to any. All belong to one release, even if another is published
  * meanwhile.
  */
-export async function readRelease(
+async function readRelease(
   config: ConfigOperations,
   scope: Scope,
   profiles?: readonly string[],

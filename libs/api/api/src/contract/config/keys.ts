@@ -13,7 +13,7 @@ import {
 } from '../input/fields.js';
 import type { Feature, Operation } from '../operation.js';
 import { anyGrant, theNamespace } from '../subject.js';
-import type { RevealedKey } from './responses.js';
+import type { KeyExplanation, RevealedKey } from './responses.js';
 import { RELEASE_WORK_MS, type Scope, SCOPE_PATH } from './scope.js';
 
 const SEARCH_WORK_MS = 60_000;
@@ -128,6 +128,7 @@ export class KeySearchQuery {
 export interface KeyOperations {
   readonly keys: Operation<Scope & KeysQuery, KeyTable>;
   readonly compareKeys: Operation<Scope & CompareKeysDto, KeyComparison>;
+  readonly explainKey: Operation<Scope & RevealKeyDto, KeyExplanation>;
   readonly revealKey: Operation<Scope & RevealKeyDto, RevealedKey>;
   readonly searchKeys: Operation<KeySearchQuery, KeyMatches>;
 }
@@ -147,6 +148,16 @@ export const KEY_OPERATIONS: Feature<KeyOperations>['operations'] = {
     summary: 'Compare the keys of another scope with these, and get the edits that would promote them',
     http: `POST ${SCOPE_PATH}/keys/compare`,
     input: CompareKeysDto,
+    role: 'reader',
+    on: theNamespace,
+    effect: 'reads',
+    workMs: RELEASE_WORK_MS,
+  },
+  explainKey: {
+    id: 'explainKey',
+    summary: 'Get the document and the release that set a key, and what it overrides; secrets are masked',
+    http: `POST ${SCOPE_PATH}/keys/explain`,
+    input: RevealKeyDto,
     role: 'reader',
     on: theNamespace,
     effect: 'reads',

@@ -47,6 +47,26 @@ export interface PreflightQuestion {
   readonly config: EffectiveDocument;
 }
 
+/** A document that has a value for a key, and the release that put it there. */
+export interface KeySetting extends Pick<
+  ReleaseInfo,
+  'approvedBy' | 'author' | 'comment' | 'createdAtMs' | 'release' | 'source'
+> {
+  readonly scope: string;
+  readonly document: string;
+  readonly value: ConfigValue;
+}
+
+/** Where the value of a key comes from. */
+export interface KeyExplanation {
+  readonly name: string;
+  readonly setBy: KeySetting;
+  /** The settings that it overrides, the strongest first. */
+  readonly overrides: readonly KeySetting[];
+  /** What may make instances see another value. */
+  readonly caveats: readonly string[];
+}
+
 /** The documents of a release. */
 export interface DocumentList {
   readonly documents: readonly DocumentInfo[];

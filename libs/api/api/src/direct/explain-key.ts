@@ -1,0 +1,114 @@
+/** Finds the documents that set a key, and the release that last changed it in each. */
+import type { ConfigValue, Scope } from '@corral/live-config';
+import {
+  type ConfigStore,
+  describeScope,
+  documentId,
+  isTree,
+  levelsOf,
+  maskTokens,
+  mergeLevels,
+  type StoredDocument,
+  valueAt,
+} from '@corral/live-config/internal';
+import { isDeepStrictEqual } from 'node:util';
+import { configProblem } from '../contract/config/config-problem.js';
+import type { RevealKeyDto } from '../contract/config/keys.js';
+import type { KeyExplanation, KeySetting } from '../contract/config/responses.js';
+import { applicationOf } from '../contract/config/scope.js';
+import { ProblemError } from '../contract/problem.js';
+import { inBatches } from '../in-batches.js';
+import type { DirectCall } from './calls.js';
+
+type Call = Pick<DirectCall, 'signal'>;
+
+/** @throws ProblemError */
+export async function explainKey(
+  store: ConfigStore,
+  { key: name, profiles = [], ...target }: Scope & RevealKeyDto,
+  call: Call,
+): Promise<KeyExplanation> {
+  const rank = ({ profile }: StoredDocument): number => (profile === undefined ? -1 : profiles.indexOf(profile));
+  const settings: KeySetting[] = [];
+  const caveats: string[] = [];
+  const levels = [];
+  for (const scope of [{ namespace: target.namespace }, applicationOf(target)]) {
+    const { release, rollout } = await store.status(scope, call);
+    const listed = await store.listDocuments(scope, { ...call, release });
+    const wanted = listed.filter(({ profile }) => profile === undefined || profiles.includes(profile));
+    const documents = await inBatches(wanted, (each) =>
+      store.getDocument(scope, { name: each.name, profile: each.profile }, { ...call, release }),
+    );
+    levels.push(levelsOf(documents));
+    // In the order of merging.
+    for (const document of documents.sort((a, b) => rank(a) - rank(b) || (a.name < b.name ? -1 : 1))) {
+      if (document.encrypted)
+        caveats.push(
+          `document ${documentId(document)} of ${describeScope(scope)} is encrypted as a whole, and may set it`,
+        );
+      if (valueIn(document, name) !== undefined)
+        settings.unshift(await settingOf(store, { scope, release, document, name }, call));
+    }
+    if (rollout !== undefined)
+      caveats.push(
+        `some instances run release ${rollout.release} of ${describeScope(scope)}, which is being rolled out`,
+      );
+  }
+  const value = valueAt(mergeLevels(levels, profiles).values, name);
+  const [setBy, ...overrides] = settings;
+  if (value === undefined || setBy === undefined)
+    throw new ProblemError('not-found', [`${describeScope(target)} has no value ${name}`, ...caveats].join('; '));
+  if (isTree(value) && Object.keys(value).length > 0)
+    throw new ProblemError(
+      'not-found',
+      `${name} has several values; name one, such as ${name}.${Object.keys(value)[0]}`,
+    );
+  return { name, setBy, overrides, caveats };
+}
+
+function valueIn(document: StoredDocument, name: string): ConfigValue | undefined {
+  const { value } = levelsOf([document])[0]!;
+  return isTree(value) ? valueAt(value, name) : undefined;
+}
+
+interface Place {
+  readonly scope: Scope;
+  readonly release: number;
+  readonly document: StoredDocument;
+  readonly name: string;
+}
+
+/** Goes back to the release that last changed this value, or to the oldest one that is retained. */
+async function settingOf(
+  store: ConfigStore,
+  { document, name, release: current, scope }: Place,
+  call: Call,
+): Promise<KeySetting> {
+  const value = valueIn(document, name)!;
+  const key = { name: document.name, profile: document.profile };
+  let info = await store.release(scope, current, call);
+  try {
+    while (info.parent > 0) {
+      if (info.changes.some((change) => documentId(change) === documentId(key))) {
+        const before = await store.getDocument(scope, key, { ...call, release: info.parent });
+        if (!isDeepStrictEqual(valueIn(before, name), value)) break;
+      }
+      info = await store.release(scope, info.parent, call);
+    }
+  } catch (error) {
+    if (configProblem(error)?.kind !== 'not-found') throw error;
+  }
+  const { approvedBy, author, comment, createdAtMs, release, source } = info;
+  const masked = JSON.parse(maskTokens(JSON.stringify(value))) as ConfigValue;
+  return {
+    scope: describeScope(scope),
+    document: documentId(key),
+    value: masked,
+    release,
+    author,
+    comment,
+    createdAtMs,
+    source,
+    approvedBy,
+  };
+}
