@@ -109,15 +109,20 @@ function escapeOutputs(parts: Iterable<Part>, text: string, target: string): voi
         const handler = (items: unknown, separator = ' '): string =>
           [present(items)]
             .flat()
-            .map((item) => escape(String(toValue(present(item)))))
+            .map((item) => escape(String(toValue(present(item))), typeof item === 'string'))
             .join(separator);
         Object.assign(last, { handler });
         continue;
       }
       const escape = escaperFor(target, { before, after });
       const render = part.render.bind(part);
+      // The value must reach the escape with its type.
+      part.value.filters.pop();
       part.render = (context, emitter) =>
-        render(context, { buffer: '', write: (value) => emitter.write(escape(value as string)) });
+        render(context, {
+          buffer: '',
+          write: (value) => emitter.write(escape(textOf(value), typeof value === 'string')),
+        });
     }
   }
 }
