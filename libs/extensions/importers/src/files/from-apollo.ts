@@ -18,6 +18,12 @@ export interface ApolloOptions {
   readonly order?: readonly string[] | undefined;
 }
 
+interface Item {
+  readonly key: string;
+  readonly value?: string;
+  readonly comment?: string | null;
+}
+
 /** A namespace of one application in one cluster. */
 interface Entry {
   readonly application: string;
@@ -117,19 +123,24 @@ function entriesOf(files: readonly SourceFile[], environment: string | undefined
 /** A namespace is exported as a JSON list of items, whatever its format; older portals wrote its text. None if it is empty. */
 function contentsOf({ path, text }: SourceFile): Content[] {
   const format = formatOf(path);
-  // Comments and blank lines are items without a key.
-  const items = itemsOf(text)?.filter(({ key }) => key !== '');
-  const values = items && new Map(items.map(({ key, value = '' }) => [key, value]));
-  const content =
-    values === undefined ? text : format === 'properties' ? propertiesText(values) : (values.get('content') ?? '');
+  const items = itemsOf(text);
+  if (items?.every(({ key }) => key === '') === true) return [];
+  const whole = items === undefined ? text : (items.find(({ key }) => key === 'content')?.value ?? '');
+  const content = items !== undefined && format === 'properties' ? items.map(linesOf).join('') : whole;
   if (content.trim() === '') return [];
   return format === 'yaml' ? unconditionalYaml(content, path) : [contentOf(format, content, path)];
 }
 
-function itemsOf(text: string): { key: string; value?: string }[] | undefined {
+/** A comment or a blank line is an item without a key. */
+function linesOf({ comment, key, value = '' }: Item): string {
+  const comments = (comment?.match(/[^\r\n]+/gu) ?? []).map((line) => `${/^[#!]/u.test(line) ? '' : '# '}${line}\n`);
+  return comments.join('') + (key === '' ? '' : propertiesText(new Map([[key, value]]))) || '\n';
+}
+
+function itemsOf(text: string): Item[] | undefined {
   const items = jsonIn(text);
   const isItem = (item: unknown): boolean => typeof (item as { key?: unknown } | null)?.key === 'string';
-  return Array.isArray(items) && items.every(isItem) ? (items as { key: string }[]) : undefined;
+  return Array.isArray(items) && items.every(isItem) ? (items as Item[]) : undefined;
 }
 
 /** The application that each public namespace belongs to. */

@@ -218,6 +218,17 @@ describe("the export of Apollo's portal", () => {
     expect(() => fromApollo(exported)).toThrow('say which environment: --env DEV or --env PRO');
   });
 
+  it('keeps the comments and the order of its items', () => {
+    const text = JSON.stringify([
+      { key: '', value: '', comment: '# Limits', lineNum: 1 },
+      { key: 'b', value: '1', comment: 'In seconds\r\nc=3', lineNum: 2 },
+      { key: '', value: '', comment: '', lineNum: 3 },
+      { key: 'a', value: '2', comment: null, lineNum: 4 },
+    ]);
+    const [part] = fromApollo(files({ 'DEV/web+default+application.properties': text })).parts;
+    expect(part!.content).toBe('# Limits\n# In seconds\n# c=3\nb=1\n\na=2\n');
+  });
+
   it('has clusters that replace a whole namespace', () => {
     const exported = files({
       'DEV/web+default+application.properties': items({ a: '1', b: '1' }),
