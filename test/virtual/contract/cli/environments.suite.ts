@@ -64,6 +64,21 @@ export function environmentsSuite(stage: CliStage): void {
     expect([importCount, code, copyCount]).toEqual([3, 0, 3]);
   });
 
+  it('imports only what has changed in the source since the last import', async () => {
+    mkdirSync(stage.file(`${name}-nacos/DEFAULT_GROUP`), { recursive: true });
+    const importing = (content: string, flags = ''): Promise<string> => {
+      writeFileSync(stage.file(`${name}-nacos/DEFAULT_GROUP/${name}.yaml`), content);
+      return run(`config import nacos ${stage.file(`${name}-nacos`)} --namespace shop${flags}`);
+    };
+    await importing('pool: 5\nhost: a\nold: 1\n');
+    await run(`config set shop/${name} pool=50`);
+    expect(await importing('pool: 5\nhost: a\nold: 1\n')).toMatch(/^0 .*unchanged/s);
+    await importing('pool: 5\nhost: b\n');
+    expect(await run(`config get shop/${name} main`)).toBe('0 pool: 50\nhost: b\n');
+    await importing('pool: 5\nhost: b\n', ' --reapply');
+    expect(await run(`config get shop/${name} main`)).toBe('0 pool: 5\nhost: b\n');
+  });
+
   it('asks the surviving replicas about an import into a removed application', async () => {
     const scope = { namespace: name, application: 'app' };
     await stage.result(publish(stage.client, scope, 'a: 1'));

@@ -11,6 +11,7 @@ import { Progress } from '../../output/progress.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { tableOf } from '../../print-lines.js';
 import type { Release } from './as-code/checked-plan.js';
+import { driftLines } from './as-code/plan-lines.js';
 import { keyFileOption, printWarnings } from './document-options.js';
 import type { StoredScopes } from './stored-scopes.js';
 import { isRejection } from './with-store.js';
@@ -33,6 +34,9 @@ interface ImportTarget {
   readonly comment: string;
   readonly dryRun?: boolean | undefined;
   readonly force?: boolean | undefined;
+  /** The name under which the source is remembered, so that the next import releases only what has changed in it. */
+  readonly file?: string | undefined;
+  readonly reapply?: boolean | undefined;
 }
 
 /** What has become of an application. */
@@ -107,11 +111,15 @@ async function draftOf(stored: StoredScopes, imported: ImportedScope, target: Im
   const row = { scope: describeScope(scope), documents: namesOf(imported), result: 'unchanged', isFailed: false };
   try {
     const present = await stored.read(scope);
+    const { file, reapply } = target;
     const changed = changedOf(present, imported);
     if (namesOf(changed).length === 0) return { row };
+    // A file is recognized by its first document, so it is sent whole.
+    const { documents: changes, schemas } =
+      file === undefined ? changed : changedOf({ documents: [], schemas: {} }, imported);
     // The source vouches for the name and the values of an application that is new here.
     const force = target.force === true || (await stored.isNew(scope)) || undefined;
-    const release = { ...scope, changes: changed.documents, schemas: changed.schemas, force, expectedRelease };
+    const release = { ...scope, changes, schemas, file, reapply, force, expectedRelease };
     return { release, row: { ...row, documents: namesOf(changed) } };
   } catch (error) {
     return { row: failed(row, error) };
@@ -135,7 +143,14 @@ function batchesOf(releases: readonly Release[]): Release[][] {
 /** A batch is refused as a whole for one malformed release, or for a token of single applications. Each release then gets its own answer. */
 async function planBatch(store: ConfigApi, batch: readonly Release[]): Promise<Outcome[]> {
   const { namespace } = batch[0]!;
-  const releases = batch.map(({ application, changes, force, schemas }) => ({ application, changes, force, schemas }));
+  const releases = batch.map(({ application, changes, file, force, reapply, schemas }) => ({
+    application,
+    changes,
+    file,
+    force,
+    reapply,
+    schemas,
+  }));
   try {
     const { outcomes } = await store.planReleases({ namespace, releases });
     return outcomes.map(({ plan, refusal }) => plan ?? new ProblemError(refusal!.kind, refusal!.detail));
@@ -163,7 +178,8 @@ function judge(
     if (!hasNewDefaults || outcome.kind !== 'not-valid-configuration') return { row: failed(row, outcome) };
     return { release, row: { ...row, result: `would be released if the new defaults fix this: ${outcome.message}` } };
   }
-  printWarnings(outcome.warnings.map((warning) => `${row.scope}: ${warning}`));
+  printWarnings([...outcome.warnings, ...driftLines(outcome.kept)].map((warning) => `${row.scope}: ${warning}`));
+  if (release.file !== undefined && outcome.documents.length === 0) return { row };
   if (outcome.rollingOut === undefined) return { release, row: { ...row, result: 'would be released' } };
   const result = 'has to wait for the end of a gradual release';
   return target.dryRun === true
@@ -182,7 +198,10 @@ const namesOf = ({ documents, schemas = {} }: DesiredScope): string[] => [
 ];
 
 /** Returns the documents and schemas that the scope lacks, or has with other content. */
-function changedOf(present: ScopeContents, { documents, schemas = {} }: DesiredScope): DesiredScope {
+function changedOf(
+  present: Pick<ScopeContents, 'documents' | 'schemas'>,
+  { documents, schemas = {} }: DesiredScope,
+): DesiredScope {
   const stored = new Map(present.documents.map((document) => [documentId(document), document]));
   return {
     documents: documents.flatMap(({ content, format, name, profile }) => {

@@ -17,6 +17,7 @@ import { notes } from '../../command-line/command-table.js';
 import { listed } from '../../command-line/parsers.js';
 import { CommandFailedError } from '../../command.js';
 import { readFolder } from './as-code/read-folder.js';
+import { reapplyOption } from './document-options.js';
 import { importAll, importCommand, type ImportedScope, printNotes, refuseSkipping, showImport } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
 import { defineConsulImport } from './import-consul.js';
@@ -83,6 +84,7 @@ export function defineImport(parent: Command): void {
         notes({ examples: [`corral config import ${name} from-${name} --namespace shop --dry-run`] }),
       );
     for (const option of ownOptions()) command.addOption(option);
+    if (read !== undefined) command.addOption(reapplyOption());
     command.action(async (path, options) => {
       const { namespace } = options;
       const own = options as SourceOptions;
@@ -101,7 +103,8 @@ export function defineImport(parent: Command): void {
       const results = await withWritableStore(options, namespace, async (store) => {
         const stored = new StoredScopes(store);
         printNotes(preserved && (await checkExisting(stored, namespace, preserved)));
-        return importAll(stored, scopes, { ...options, comment: `imported from ${name}` });
+        const file = read && `the import from ${name}`;
+        return importAll(stored, scopes, { ...options, file, comment: `imported from ${name}` });
       });
       await showImport(options, results, skipped);
     });
