@@ -47,6 +47,8 @@ export interface LinkCall {
   readonly signal?: AbortSignal | undefined;
   /** How long to wait for each answer. By default, there is no limit. */
   readonly silenceMs?: number | undefined;
+  /** How much of its wait for an active the call has spent in a queue. */
+  readonly waitedMs?: number | undefined;
 }
 
 export interface Transport<Link> {
@@ -111,7 +113,8 @@ export class ServiceCaller<Link extends Connection> {
       return last;
     };
     try {
-      if (this.pool instanceof ActivePool) return await this.pool.call(makeAttempt, this.#waitMs, call.signal);
+      if (this.pool instanceof ActivePool)
+        return await this.pool.call(makeAttempt, this.#waitMs - (call.waitedMs ?? 0), call.signal);
       return await this.#tryInstances(makeAttempt, call);
     } catch (error) {
       const cause = error instanceof CallFailedError ? error.cause : error;

@@ -1,4 +1,4 @@
-import type { Timers } from '@corral/client';
+import { systemTimers, type Timers } from '@corral/client';
 import { messageOf } from '@corral/primitives';
 import { type InstancePool, isServing, NoInstanceError } from '@corral/registry';
 import { MISDIRECTED } from '@corral/registry/internal';
@@ -15,7 +15,7 @@ import type { ServiceClientSettings } from './check-client-settings.js';
 import { ServiceUnreachableError } from './client-errors.js';
 import type { InstanceAddress, InstanceLink } from './instance-links.js';
 import { LightController } from './light-controller.js';
-import { type Exchange, ServiceCaller } from './service-caller.js';
+import { type Exchange, type LinkCall, ServiceCaller } from './service-caller.js';
 import type { ServicePool } from './service-pool.js';
 import { createTcpLink } from './tcp-link.js';
 
@@ -65,6 +65,7 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
   readonly #status: ClientStatus;
   readonly #keepsPool: boolean;
   readonly #stopWatchingPool: () => void;
+  readonly #activeEvents: ActiveEvents;
   #events = new EventEmitter();
 
   /** @throws InvalidOptionError */
@@ -79,6 +80,7 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
     this.#settings = settings;
     this.#keepsPool = parts.keepsPool === true;
     this.#status = new ClientStatus(pool);
+    this.#activeEvents = new ActiveEvents(parts.timers ?? systemTimers, this.#call.bind(this));
     this.#caller = new ServiceCaller(service, pool, settings, {
       protocol: 'tcp',
       makeLink: parts.makeLink ?? ((where) => createTcpLink(where, settings.tcp ?? {}, this.#events)),
@@ -140,7 +142,7 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
         });
         onAbort(signal, stopListening);
       });
-    void this.#call(packet, exchange, abandoned.signal)
+    void this.#call(packet, exchange, { signal: abandoned.signal })
       .catch((err: unknown): WritePacket => ({ err, isDisposed: true }))
       .then((last) => {
         isOver = true;
@@ -150,19 +152,22 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
   }
 
   protected dispatchEvent<T>(packet: ReadPacket): Promise<T> {
-    if (this.#pool instanceof ActivePool)
-      return emitToActive(packet, (exchange) => this.#call(packet, exchange)) as Promise<T>;
+    if (this.#pool instanceof ActivePool) return this.#activeEvents.emit(packet) as Promise<T>;
     return this.#call(packet, (link) => link.event(packet).then(() => ({ value: undefined as T, status: 200 })));
   }
 
-  async #call<T>({ data, pattern }: ReadPacket, exchange: Exchange<InstanceLink, T>, signal?: AbortSignal): Promise<T> {
+  async #call<T>(
+    { data, pattern }: ReadPacket,
+    exchange: Exchange<InstanceLink, T>,
+    { signal, waitedMs }: LinkCall = {},
+  ): Promise<T> {
     const { keyOf, timeoutMs: silenceMs } = this.#settings;
     const reached: typeof exchange = (...args) => {
       this.#status.setReachable(true);
       return exchange(...args);
     };
     try {
-      return await this.#caller.call(reached, { key: keyOf?.(pattern, data), signal, silenceMs });
+      return await this.#caller.call(reached, { key: keyOf?.(pattern, data), signal, silenceMs, waitedMs });
     } catch (error) {
       if (error instanceof NoInstanceError || error instanceof ServiceUnreachableError)
         this.#status.setReachable(false);
@@ -230,33 +235,63 @@ class ClientStatus {
 /** A replica that is not active refuses at once. After this time, the handler is at work, or the server sends no receipts. */
 const RECEIPT_MS_MAX = 5000;
 
-/**
- * Resolves when the event is sent, because nobody waits for the handler of an event. The call goes on in the background until the receipt
- * comes, so that a refused event is repeated as a message would be.
- */
-function emitToActive(
-  packet: ReadPacket,
-  call: (exchange: Exchange<InstanceLink, void>) => Promise<void>,
-): Promise<void> {
-  return new Promise((resolve, reject) => {
+type CallActive = (packet: ReadPacket, exchange: Exchange<InstanceLink, void>, call: LinkCall) => Promise<void>;
+
+/** Sends events to an active in their order, as one connection would. Only after a refusal does an event wait for the handlers before it. */
+class ActiveEvents {
+  /** These settle when all earlier events have been sent, and when all have been taken or given up. */
+  #sent: Promise<unknown> = Promise.resolve();
+  #taken: Promise<unknown> = Promise.resolve();
+  #refusedCount = 0;
+
+  constructor(
+    private readonly timers: Timers,
+    private readonly call: CallActive,
+  ) {}
+
+  /** Resolves when the event is sent, because nobody waits for its handler. The call goes on in the background until the receipt comes. */
+  emit(packet: ReadPacket): Promise<void> {
+    const earlier = this.#taken;
+    const sent = new Promise<void>((resolve, reject) => {
+      this.#taken = this.#deliver(packet, earlier, resolve)
+        .catch(reject)
+        .then(() => earlier);
+    });
+    this.#sent = sent.catch(() => undefined);
+    return sent;
+  }
+
+  async #deliver(packet: ReadPacket, earlier: Promise<unknown>, onSent: () => void): Promise<void> {
+    const sinceMs = this.timers.nowMs();
     let isRefused = false;
-    const exchange: Exchange<InstanceLink, void> = async (link) => {
-      let onReceipt: (receipt: WritePacket) => void = () => undefined;
-      const receipt = new Promise<WritePacket>((received) => (onReceipt = received));
-      const forget = await link.eventWithReceipt(packet, onReceipt);
-      isRefused = false;
-      resolve();
-      const timer = setTimeout(onReceipt, RECEIPT_MS_MAX, {}).unref();
-      const err: unknown = (await receipt).err;
-      clearTimeout(timer);
-      forget();
-      isRefused = statusOfRpcError(err) === MISDIRECTED;
-      return { value: undefined, status: isRefused ? MISDIRECTED : 200 };
+    const send = (statusIfRefused: number): Promise<void> => {
+      const exchange: Exchange<InstanceLink, void> = async (link) => {
+        isRefused = await isRefusedBy(link, packet, onSent);
+        return { value: undefined, status: isRefused ? statusIfRefused : 200 };
+      };
+      return this.call(packet, exchange, { waitedMs: this.timers.nowMs() - sinceMs });
     };
-    const end = (error = new Error('the active has kept refusing it')): void => {
-      if (isRefused) log('error', 'no active has taken an event', { pattern: packet.pattern, error: messageOf(error) });
-      reject(error);
-    };
-    call(exchange).then(() => isRefused && end(), end);
-  });
+    await this.#sent;
+    if (this.#refusedCount > 0) await earlier;
+    // The call must not repeat the event by itself before the earlier ones are taken.
+    await send(200);
+    if (!isRefused) return;
+    this.#refusedCount += 1;
+    await earlier;
+    const error = await send(MISDIRECTED).then(() => 'the active has kept refusing it', messageOf);
+    this.#refusedCount -= 1;
+    if (isRefused) log('error', 'no active has taken an event', { pattern: packet.pattern, error });
+  }
+}
+
+async function isRefusedBy(link: InstanceLink, packet: ReadPacket, onSent: () => void): Promise<boolean> {
+  let onReceipt: (receipt: WritePacket) => void = () => undefined;
+  const receipt = new Promise<WritePacket>((received) => (onReceipt = received));
+  const forget = await link.eventWithReceipt(packet, onReceipt);
+  onSent();
+  const timer = setTimeout(onReceipt, RECEIPT_MS_MAX, {}).unref();
+  const err: unknown = (await receipt).err;
+  clearTimeout(timer);
+  forget();
+  return statusOfRpcError(err) === MISDIRECTED;
 }

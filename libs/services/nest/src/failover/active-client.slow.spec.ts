@@ -134,3 +134,46 @@ it('an event is repeated only after the status 421, and its sender does not wait
     await corral.close();
   }
 });
+
+it('events keep their order while there is no active, and while it refuses them', async () => {
+  const [taken, refused] = [[], []] as [number[], number[]];
+  let isRefusing = false;
+  @Controller()
+  class Orders {
+    @RunWhileActive('orders') takeOver(): void {}
+
+    @EventPattern('added')
+    added(n: number): void {
+      (isRefusing ? refused : taken).push(n);
+      if (isRefusing) throw new RpcException({ status: 421 });
+    }
+  }
+  const corral = new TestCorral();
+  const imports = [
+    corral.module({ registerService: { name: 'orders', drainGraceMs: 0 } }),
+    CorralModule.forActive([{ provide: 'it', group: 'orders' }]),
+  ];
+  const app = await NestFactory.createMicroservice(
+    { module: class Service {}, imports, controllers: [Orders] },
+    { transport: Transport.TCP, options: { host: '127.0.0.1', port: 0 }, logger: false },
+  );
+  let count = 0;
+  const emit = async (): Promise<void> => {
+    for (let i = 0; i < 10; i += 1, await delay(15)) app.get<ClientProxy>('it').emit('added', count++);
+  };
+  try {
+    await emit();
+    await app.listen();
+    while (taken.length < count) await delay(20);
+    isRefusing = true;
+    await emit();
+    while (refused.length < 3) await delay(20);
+    isRefusing = false;
+    await emit();
+    while (taken.length < count) await delay(20);
+    expect(taken).toEqual([...Array(count).keys()]);
+  } finally {
+    await app.close();
+    await corral.close();
+  }
+});
