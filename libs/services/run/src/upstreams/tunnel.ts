@@ -9,8 +9,8 @@ import type { Route, Target } from './route.js';
 
 /** A connection is between two calls if the instance has spoken last, and both sides have been silent for this long. */
 const QUIET_MS = 250;
-/** A busy connection gets this long, which is within the time limit of a drain. */
-const ENDS_WITHIN_MS = 15_000;
+/** A busy connection gets as long as a shutdown gives a slow call by default. */
+const ENDS_WITHIN_MS = 25_000;
 const FRAME_HEAD_BYTES = 9;
 /** This frame of HTTP/2 lets the client finish all its streams, and open further ones on a new connection. */
 const GO_AWAY = Buffer.from('000008070000000000' + '7fffffff00000000', 'hex');

@@ -3,13 +3,16 @@ import { newProcessIdentity } from '@corral/recipes';
 import { Registry } from '@corral/registry';
 import { openPorts } from '@corral/sdk/internal';
 import { TestCorral } from '@corral/sdk/testing';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { HostClock } from '@corral/timing';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { once } from 'node:events';
 import http from 'node:http';
 import http2 from 'node:http2';
 import net, { type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Route } from './route.js';
+import { tunnel } from './tunnel.js';
 import { Upstreams } from './upstreams.js';
 
 let corral: TestCorral;
@@ -420,6 +423,19 @@ describe('another protocol through an upstream', () => {
     expect(await text(client)).toBe('1000');
     await sleep(50);
     expect(await openCalls()).toBe(0);
+  });
+
+  it('is cut only when a slow call has had the whole time of a shutdown', () => {
+    jest.useFakeTimers();
+    ends.push(() => jest.useRealTimers());
+    const [client, server] = [new net.Socket(), new net.Socket()];
+    const route: Partial<Route> = { hold: (_target, _signal, onDrain) => onDrain() };
+    const target = { host: '127.0.0.1', port: 1, isTls: false, id: 'a' };
+    tunnel(client, server, target, { clock: HostClock.system, route: route as Route, isHttp2: true });
+    jest.advanceTimersByTime(24_000);
+    expect(client.destroyed).toBe(false);
+    jest.advanceTimersByTime(1000);
+    expect(client.destroyed).toBe(true);
   });
 
   it('is told to go away if it is HTTP/2, and finishes its streams', async () => {
