@@ -230,6 +230,10 @@ describe('a value without a mark', () => {
     ['rootpw', 'two'],
     ['GITHUB_PAT', 'three'],
     ['RELEASE_BOT', `ghp_${'Demo1'.repeat(8)}`],
+    ['ALERTS_URL', `https://hooks.slack.com/services/T0DEMO/B0DEMO/${'Demo1'.repeat(5)}`],
+    ['RPC_URL', 'https://rpc.example/v1?network=main&api_key=Demo1Demo2Demo3Demo4'],
+    ['BLOB_URL', 'https://blob.example/c?sv=2022&sig=Demo1Demo2Demo3%3D'],
+    ['HASH_SALT', 'Demo1Demo2Demo3Demo4'],
     ['GCP_JSON', '{"installed": {"client_secret": "four"}}'],
     ['identity', '-----BEGIN EC PRIVATE KEY-----\nthree'],
   ])('is encrypted as the only value of a namespace: %s', async (name, value) => {
@@ -247,6 +251,7 @@ describe('a value without a mark', () => {
       ...{ auth: 'keycloak', SMTP_AUTH: 'cram-md5', DB_AUTH: 'scram-sha-256', REDIS_AUTH: 'no', author: 'pat' },
       ...{ SERVICES_AUTH: 'auth:8080', PROXY_AUTH: 'https://login/check', LOG_LEVEL_AUTH: 'debug', compat: 'v1' },
       ...{ FILE_PAT: '*.log', LIMITS: '{"tokenTtl": "1h", "password": ""}', authorization: 'Bearer ${TOKEN}' },
+      ...{ RESET_URL: 'https://shop/reset?token={token}&sort=created_at_descending', SALT_ROUNDS: '10', salt: 'sea' },
       ...{ tokenIssuer: 'https://login/9f86d081884c7d659a2feaa0', secretFile: '/run/9f86d081884c7d659a2feaa0' },
     };
     await write(store, JSON.stringify(values));
