@@ -11,8 +11,8 @@ import { reveal, type Side, sideOf } from './key-reader.js';
 import { isSameValue } from './merge-keys.js';
 import { filesInForce, FOLDER } from './supplies.js';
 
-/** Standard input and an absolute path may be another file, or have another name, in each run of a pipeline. */
-const TEMPORARY = /:(?:-$|\/)/u;
+/** Standard input, an absolute path and a file of `mktemp` may be another file, or have another name, in each run of a pipeline. */
+const TEMPORARY = /:(?:-$|\/)|[:/]tmp\.[A-Za-z\d]{10}\b/u;
 /** A name that a person has chosen, such as `prod.yaml`, is the same in each run, even if its folder is not. */
 const CHOSEN_NAME = /\/(?!te?mp)[a-z][a-z._-]*$/u;
 const NAMES_MAX = 5;

@@ -22,7 +22,7 @@ const values = async (): Promise<unknown> => (await stage.run(store.effective(SC
 const set = (name: string, text: string, more: Partial<ReleaseRequest> = {}): Promise<ReleaseResult> =>
   stage.run(store.publish({ scope: SCOPE, changes: [], edits: [{ name, text }], ...more }));
 const publish = (file: string, content: string, more: Partial<ReleaseRequest> = {}): Promise<ReleaseResult> => {
-  const format = (file.split('.')[1] ?? 'yaml') as DocumentWrite['format'];
+  const format = (/\.(\w+)$/.exec(file)?.[1] ?? 'yaml') as DocumentWrite['format'];
   return stage.run(store.publish({ scope: SCOPE, changes: [{ name: 'main', format, content }], file, ...more }));
 };
 
@@ -139,6 +139,7 @@ describe('a file', () => {
   it.each([
     ['a random folder', (run: number): string => `/build/${run}/app.yaml`],
     ['a random name', (run: number): string => `/tmp/app${run}.yaml`],
+    ['mktemp in the checkout', (run: number): string => `shop/web:tmp.GxZWmcv5F${run}.yaml`],
     ['standard input', (): string => '-'],
   ])('deletes its keys, and keeps an edit, if it comes from %s', async (_, nameOf) => {
     await publish(nameOf(1), 'a: 1\nb: 1\nc: 1\nold: 1');
