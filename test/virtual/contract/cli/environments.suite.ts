@@ -26,6 +26,17 @@ export function environmentsSuite(stage: CliStage): void {
     expect(await run('delete /a')).toMatch(/^2 .*the context prod has only a URL/);
   });
 
+  it('refuses to choose a context that a variable would override', async () => {
+    process.env['CORRAL_URL'] = url;
+    expect(await run('context use staging')).toMatch(/^2 .*unset CORRAL_URL/);
+    expect(await run('context use prod')).toMatch(/^0 using prod/);
+  });
+
+  it('refuses to run a program with only the last of two applications', async () => {
+    const line = `run --once --file ${stage.file('a.json')} --config shop/shared --config shop/web`;
+    expect(await run(line)).toMatch(/^2 .*takes one application/s);
+  });
+
   it('sends the token of a context to no address that a flag, a file or a variable names', async () => {
     const other = stage.platforms[1]!.url;
     expect(await run(`config list --url ${other}`)).toContain('requires a token');

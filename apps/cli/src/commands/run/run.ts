@@ -1,5 +1,5 @@
 import { type DefineCommand, notes } from '../../command-line/command-table.js';
-import { Exit, ExitCode } from '../../command.js';
+import { Exit, ExitCode, UsageError } from '../../command.js';
 import { applyContext } from '../../contexts/choose-context.js';
 import { withFlags } from './run-flags.js';
 
@@ -32,9 +32,7 @@ export const runCommand: DefineCommand = (bare) => {
     const inFile = file === undefined ? [] : (await import('./options-file.js')).applyOptionsFile(command, file);
     applyContext(command);
     if (scopes.size > 1)
-      console.error(
-        `corral: warning: only the last --config counts, which is ${command.opts().config}; put shared values into the defaults of the namespace`,
-      );
+      throw new UsageError('--config takes one application; put shared values into the defaults of its namespace');
     const { startRun } = await import('./start-run.js');
     throw new Exit(await startRun(command.opts(), words.length > 0 ? words : inFile));
   });

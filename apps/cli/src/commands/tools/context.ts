@@ -30,6 +30,7 @@ export const context: DefineCommand = (group) => {
       if (none === (name !== undefined)) throw new UsageError('give either the name of a context or --none');
       const stored = readContexts();
       const line = name === undefined ? 'using no context' : `using ${name} (${addressOf(contextNamed(stored, name))})`;
+      if (name !== undefined) checkTakesEffect(name, contextNamed(stored, name));
       writeContexts({ ...stored, current: name });
       await show({ output }, { current: name }, () => [line]);
       if (name !== undefined) warnOfVariables();
@@ -123,6 +124,16 @@ function contextOf(valueOf: (variable: string) => string | undefined): Context {
 }
 
 const addressOf = ({ CORRAL_SERVER, CORRAL_URL }: Context): string => CORRAL_URL ?? CORRAL_SERVER ?? '';
+
+/** Later commands would go to another environment than the one that was just chosen. @throws UsageError */
+function checkTakesEffect(name: string, chosen: Context): void {
+  const expected: Record<string, string | undefined> = { ...chosen, CORRAL_CONTEXT: name };
+  const others = ['CORRAL_CONTEXT', 'CORRAL_URL', 'CORRAL_SERVER'].filter(
+    (each) => process.env[each] && process.env[each] !== expected[each],
+  );
+  if (others.length > 0)
+    throw new UsageError(`variables would lead later commands elsewhere; first run: unset ${others.join(' ')}`);
+}
 
 function warnOfVariables(): void {
   const names = ['CORRAL_CONTEXT', ...CONTEXT_VARIABLES].filter((name) => process.env[name]);
