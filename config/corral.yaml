@@ -95,7 +95,8 @@ security:
   # [DigestAuthenticationProvider.superDigest]
   # superDigest: super:xQJmxLMiHGwaqBvst5y6rkB6HQs=
   # The roles with which a new tree begins, and the credentials of one of their admins. `corral init` writes both. Later changes are
-  # made with `corral acl close`. [corral.initialRolesFile, corral.initialRolesAuthFile]
+  # made with `corral acl close`. With only the credentials, a tree that is less than ten minutes old is closed to all but them and
+  # the superuser. [corral.initialRolesFile, corral.initialRolesAuthFile]
   # initialRolesFile: acl.yaml
   # initialRolesAuthFile: platform.auth
   # The hash of passwords in digest ACLs. It must be the same on all members. Keep SHA1 if you use `corral init` or

@@ -42,6 +42,8 @@ data:
     electionPortBindRetry=0
     corral.peerAddresses=*
     corral.ensembleSecretFile=/etc/corral-members/ensemble-secret
+    # A new tree is closed to all but the platforms and the operator.
+    corral.initialRolesAuthFile=/etc/corral-tokens/platform.auth
     # Metrics and admin pages are for programs with a certificate of the same authority.
     admin.serverAddress=0.0.0.0
     admin.serverPort=8180
@@ -74,6 +76,16 @@ data:
       tls:
         certFile: /etc/corral/tls-combined.pem
 
+---
+# Source: corral/templates/backup.yaml
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: corral-backup
+  annotations: { helm.sh/resource-policy: keep }
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: { requests: { storage: 20Gi } }
 ---
 # Source: corral/templates/members.yaml
 # The names of the members, which they need before they are ready.
@@ -128,7 +140,7 @@ spec:
   template:
     metadata:
       labels: { app: corral-platform }
-      annotations: {"checksum/configuration":"879611549389b3a3a73dec6cf5633607914b6865d15dc1d836c404bb3c1cfc2f"}
+      annotations: {"checksum/configuration":"c3413052bd5674ac62205154c9dd560f1f785d3dc52308d024c3773718181754"}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -205,7 +217,7 @@ spec:
   template:
     metadata:
       labels: { app: corral }
-      annotations: {"checksum/configuration":"f7d2b62681bfdf0efb44884f86c0dbe071524a593bafe70585d6e0339726ab84"}
+      annotations: {"checksum/configuration":"cf52c2c1ef30cbb8f9d39c4384c4c41a37097a8df78dcdbc5f6056252ad89e56"}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -267,12 +279,67 @@ spec:
             - { name: configuration, mountPath: /conf }
             - { name: certificates, mountPath: /etc/corral }
             - { name: secrets, mountPath: /etc/corral-members }
+            - { name: tokens, mountPath: /etc/corral-tokens }
       volumes:
         - { name: configuration, configMap: { name: corral } }
         - { name: certificates, secret: { secretName: corral-tls } }
         - { name: secrets, secret: { secretName: corral-members } }
+        - { name: tokens, secret: { secretName: corral-tokens, items: [{ key: platform.auth, path: platform.auth }] } }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
         resources: { requests: { storage: 10Gi } }
+
+---
+# Source: corral/templates/backup.yaml
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: corral-backup
+spec:
+  schedule: "17 * * * *"
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      # A job that hangs would keep all later ones from starting.
+      activeDeadlineSeconds: 3000
+      template:
+        metadata:
+          labels: { app: corral-backup }
+        spec:
+          automountServiceAccountToken: false
+          enableServiceLinks: false
+          securityContext:
+            fsGroup: 1000
+            runAsGroup: 1000
+            runAsNonRoot: true
+            runAsUser: 1000
+            seccompProfile:
+              type: RuntimeDefault
+          terminationGracePeriodSeconds: 30
+          restartPolicy: Never
+          containers:
+            - name: backup
+              image: corral:0.6.0
+              securityContext:
+                readOnlyRootFilesystem: true
+                allowPrivilegeEscalation: false
+                capabilities: { drop: [ALL] }
+              args: [corral, backup, /backups, --keep, "7d"]
+              env:
+                - { name: CORRAL_SERVER, value: "corral-1.corral:2281,corral-2.corral:2281,corral-3.corral:2281" }
+                - name: CORRAL_AUTH
+                  valueFrom: { secretKeyRef: { name: corral-members, key: operator.auth } }
+                - { name: CORRAL_CA_FILE, value: /etc/corral/ca.crt }
+                - { name: CORRAL_CERT_FILE, value: /etc/corral/tls-combined.pem }
+                # The check restores the copy there. An emptyDir would make "kubectl drain" refuse the pod.
+                - { name: TMPDIR, value: /backups }
+              resources: {"limits":{"memory":"1Gi"},"requests":{"cpu":"250m","memory":"256Mi"}}
+              volumeMounts:
+                - { name: backups, mountPath: /backups }
+                - { name: certificates, mountPath: /etc/corral }
+          volumes:
+            - { name: backups, persistentVolumeClaim: { claimName: corral-backup } }
+            - { name: certificates, secret: { secretName: corral-tls } }

@@ -47,7 +47,8 @@ serviceAccounts:
   grants: {}
 # A CronJob that takes a full copy, checks it, and deletes the expired ones.
 backup:
-  enabled: false
+  # You must choose.
+  # enabled: true
   schedule: '17 * * * *'
   keep: 7d
   # An existing PersistentVolumeClaim. While it is empty, the chart creates one that outlasts the release.

@@ -50,7 +50,7 @@ function usePorts(): void {
 }
 
 beforeAll(async () => {
-  ports = await takeFreePorts({ first: 25_000, last: 25_999 }, PORTS.length);
+  ports = await takeFreePorts({ first: 25_000, last: 25_999 }, PORTS.length + 1);
   expect(await corral('', 'init', '--production', directory, '--services', 'pricing')).toMatchObject({ code: 0 });
   usePorts();
   const members = [1, 2, 3].map((id) => ['serve', join(directory, `member-${id}`, 'corral.yaml')]);
@@ -99,6 +99,41 @@ it('begins closed: the operator may do everything, a service registers itself, o
   await program.ended();
   expect(program.output).toMatch(/^corral: .* it wants a certificate of the client/);
 });
+
+it.each([
+  ['closes a new tree', 0, 1],
+  ['leaves a tree open that has been in use', 3_600_000, 0],
+])(
+  'with only the login of the platforms, as in the chart, a member %s',
+  async (_name, ageMs, code) => {
+    const [file, server] = [join(root, `${ageMs}.cfg`), ['--server', `127.0.0.1:${ports[14]}`]];
+    const serve = async (setting: string, variables = {}): Promise<RunningProgram> => {
+      writeFileSync(
+        file,
+        `dataDir=${file}.data\nclientPort=${ports[14]}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n${setting}`,
+      );
+      programs.push(new RunningProgram(MAIN, ['serve', file], variables));
+      await until(
+        'the member serves',
+        () => corral('', 'ls', '/', ...server),
+        (result) => result.code === 0,
+        30_000,
+      );
+      return programs.at(-1)!;
+    };
+    const earlier = await serve('', {
+      NODE_OPTIONS: `--import=data:text/javascript,{const{now}=Date;Date.now=()=>now()-${ageMs}}`,
+    });
+    await corral('', 'create', '/orders', 'x', ...server);
+    await earlier.stop('SIGTERM');
+    const member = await serve(`corral.initialRolesAuthFile=${join(directory, 'platform', 'platform.auth')}`);
+    const write = () => corral('', 'set', '/', 'y', ...server);
+    await until('the roles are decided', write, (result) => result.code === code);
+    expect([(await write()).code, member.output.includes('closed the tree')]).toEqual([code, code === 1]);
+    await member.stop('SIGTERM');
+  },
+  90_000,
+);
 
 it('lets callers of the platform in by their token only', async () => {
   const base = `https://127.0.0.1:${ports[12]}`;

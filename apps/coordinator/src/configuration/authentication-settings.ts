@@ -15,7 +15,7 @@ export class AuthenticationSettings extends TracingSettings {
   @TextSetting({ zooCfg: 'corral.initialRolesFile', yaml: 'security.initialRolesFile' }, /\S/, 'a file')
   initialRolesFile: string | undefined = undefined;
 
-  /** The credentials of one of the admins of those roles. */
+  /** The credentials of one of the admins of those roles. Without the roles, a new tree is closed to all but this login and the superuser. */
   @TextSetting({ zooCfg: 'corral.initialRolesAuthFile', yaml: 'security.initialRolesAuthFile' }, /\S/, 'a file')
   initialRolesAuthFile: string | undefined = undefined;
 

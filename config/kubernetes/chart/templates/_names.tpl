@@ -33,6 +33,8 @@
     electionPortBindRetry=0
     corral.peerAddresses=*
     corral.ensembleSecretFile=/etc/corral-members/ensemble-secret
+    # A new tree is closed to all but the platforms and the operator.
+    corral.initialRolesAuthFile=/etc/corral-tokens/platform.auth
     # Metrics and admin pages are for programs with a certificate of the same authority.
     admin.serverAddress=0.0.0.0
     admin.serverPort=8180

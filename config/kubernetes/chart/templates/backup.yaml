@@ -1,4 +1,8 @@
-{{- if (.Values.backup).enabled }}
+{{- /* There is no default, because "helm --wait" would wait for a volume that binds only with the first backup. */ -}}
+{{- if kindIs "invalid" (.Values.backup).enabled }}
+{{- fail "the ensemble would have no backups; pass --set backup.enabled=true, or false if you take them in another way" }}
+{{- end }}
+{{- if .Values.backup.enabled }}
 {{- $backup := .Values.backup }}
 {{- $name := printf "%s-backup" .Release.Name }}
 {{- if not $backup.claimName }}

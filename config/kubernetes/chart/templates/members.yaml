@@ -85,10 +85,12 @@ spec:
             - { name: configuration, mountPath: /conf }
             - { name: certificates, mountPath: /etc/corral }
             - { name: secrets, mountPath: /etc/corral-members }
+            - { name: tokens, mountPath: /etc/corral-tokens }
       volumes:
         - { name: configuration, configMap: { name: {{ $name }} } }
         - { name: certificates, secret: { secretName: {{ .Values.certificates.secretName }} } }
         - { name: secrets, secret: { secretName: {{ $name }}-members } }
+        - { name: tokens, secret: { secretName: {{ $name }}-tokens, items: [{ key: platform.auth, path: platform.auth }] } }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

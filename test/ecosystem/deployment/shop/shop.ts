@@ -46,11 +46,6 @@ export class Shop {
     await this.#installChart();
     this.#nodes = new Nodes(cluster.access, cluster.directory, imageOf);
     await this.rolledOut('default', 'statefulset/corral', 'deployment/corral-platform');
-    const [, member, command, input] = /exec --stdin (\S+) -- (.*) < (\S+)/.exec(
-      blockOf('reference/chart.md', 'corral acl close'),
-    )!;
-    const { containers } = this.nodes.pods.find(({ name }) => name === member)!;
-    await succeeded(containers[0]!.execute(command!, this.#inFolder(input!)));
     await succeeded(this.operator('corral config set shop/pricing currency=EUR discount.percent=10'));
     await succeeded(this.operator('corral config set shop/billing workers=4'));
     await this.#deployServices();

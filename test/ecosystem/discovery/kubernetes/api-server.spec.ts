@@ -90,6 +90,7 @@ describeWith('the chart on a Kubernetes API server', [needsCorral, needsKubernet
       ingress: { host: 'corral.example.net', className: 'nginx', tlsSecretName: 'web', annotations: { a: 'b' } },
       podAnnotations: { team: 'shop' },
       audit: { enabled: true },
+      backup: { enabled: false },
       platformSecrets: ['corral-keys'],
       platformSettings: { config: { keyFile: '/etc/corral-secrets/corral-keys/keys' } },
       tracingEndpoint: 'http://127.0.0.1:4318',

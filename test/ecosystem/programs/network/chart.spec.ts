@@ -11,7 +11,7 @@ const needsHelm = (): string | undefined =>
   spawnSync('helm', ['version']).status === 0 ? undefined : 'helm is missing (conda-forge: kubernetes-helm)';
 const CHART = join(repositoryRoot(), 'config/kubernetes/chart');
 const render = (...options: string[]): string =>
-  execFileSync('helm', ['template', 'corral', CHART, ...options], {
+  execFileSync('helm', ['template', 'corral', CHART, '--set', 'backup.enabled=true', ...options], {
     encoding: 'utf8',
   });
 
@@ -30,7 +30,7 @@ const platformSettingsOf = (text: string): unknown =>
 const podWith = (spec: object) => ({ spec: { template: { spec } } });
 
 describeWith('the chart', [needsHelm], () => {
-  it('makes config/kubernetes/corral.yaml with the defaults', () => {
+  it('makes config/kubernetes/corral.yaml with the defaults and backups', () => {
     expect(readManifest()).toBe(render());
   });
 
@@ -97,7 +97,7 @@ describeWith('the chart', [needsHelm], () => {
       CHART,
       '--dry-run=client',
       '--set',
-      'member=5,global.team=shop,enabled=true,initialMembers=3',
+      'backup.enabled=false,member=5,global.team=shop,enabled=true,initialMembers=3',
     ];
     const warnings = execFileSync('helm', install, { encoding: 'utf8' }).match(/^WARNING.*/gm);
     expect(warnings).toEqual([expect.stringContaining('no value "member"')]);
@@ -114,8 +114,15 @@ describeWith('the chart', [needsHelm], () => {
       'requires serviceAccounts.issuer',
     ],
   ])('rejects %s', (value, cause) => {
-    const { status, stderr } = spawnSync('helm', ['template', CHART, '--set', value], { encoding: 'utf8' });
+    const { status, stderr } = spawnSync('helm', ['template', CHART, '--set', 'backup.enabled=true', '--set', value], {
+      encoding: 'utf8',
+    });
     expect([status, stderr]).toEqual([1, expect.stringContaining(cause)]);
+  });
+
+  it('asks whether to take backups', () => {
+    expect(spawnSync('helm', ['template', CHART], { encoding: 'utf8' }).stderr).toContain('would have no backups');
+    expect(render('--set', 'backup.enabled=false')).not.toContain('CronJob');
   });
 
   it('renders without the values that an upgrade from an earlier chart lacks', () => {

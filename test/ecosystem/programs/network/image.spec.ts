@@ -201,7 +201,14 @@ describeWith('the image', [needsNamespaces, needsCorral, needsImageTools], () =>
       ).catch((cause: unknown) => {
         throw new Error(output(), { cause });
       });
-      const operator = ['--ca-file', join(tls, 'ca.crt'), '--cert-file', join(made, 'operator/tls.pem')];
+      const operator = [
+        '--ca-file',
+        join(tls, 'ca.crt'),
+        '--cert-file',
+        join(made, 'operator/tls.pem'),
+        '--auth-file',
+        join(made, 'operator/operator.auth'),
+      ];
       client('create', '/here', 'yes', '-s', `${names[0]}:2281`, ...operator);
       expect(client('get', '/here', '-s', `${names[2]}:2281`, ...operator)).toContain('yes');
       await untilDone('the platform is ready', () => client('health', 'https://corral-platform:8181'));

@@ -29,7 +29,7 @@ export async function runServer(file: string | undefined): Promise<void> {
   }
   const prepare = async (member: CoordinatorConfig): Promise<StartCompanion | undefined> => {
     const startPlatform = mayHavePlatform(file) ? await preparePlatform(file, member) : undefined;
-    if (member.initialRolesFile === undefined) return startPlatform;
+    if ((member.initialRolesFile ?? member.initialRolesAuthFile) === undefined) return startPlatform;
     return (await import('../../acls/initial-roles.js')).withInitialRoles(member, startPlatform);
   };
   await serveCoordinator(file, prepare, openTokens);
