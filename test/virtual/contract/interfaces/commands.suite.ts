@@ -32,14 +32,14 @@ export function commandsSuite(stage: InterfaceStage): void {
         writeFileSync(file, content);
         return (await stage.corral(['config', ...words], environment())).stderr;
       };
-      expect(await stderrOf('a: 1\ndebug: off', 'publish', scope, file)).toContain(
+      expect(await stderrOf('a: 1\ndebug: on', 'publish', scope, file)).toContain(
         `${file}:2: debug: the value is delivered as a string`,
       );
       expect(await stderrOf('', 'set', scope, 'tag=1.10')).toBe('');
       expect(await stderrOf('a: 1.10', 'publish', scope, file)).toContain('would lose its spelling');
       expect(await stderrOf('---\n# failed\n', 'publish', scope, file)).toContain('is empty');
       expect(await stderrOf('', 'policy', way, file)).toContain('is empty');
-      expect(await json(`config get ${scope}`)).toMatchObject({ debug: 'off', tag: '1.10' });
+      expect(await json(`config get ${scope}`)).toMatchObject({ debug: 'on', tag: '1.10' });
     });
 
     it('sets a value in the document that has it, and refuses a named document that is overridden', async () => {

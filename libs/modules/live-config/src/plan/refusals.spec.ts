@@ -29,6 +29,8 @@ it.each([
   ['version: 1.10', 'would lose its spelling'],
   ['commit: [12e3]', 'would lose its spelling'],
   ['express: off', 'is a boolean'],
+  ['debug: off', 'counts as true'],
+  ['flags: { beta: no }', 'counts as true'],
   ['proxy: null', '{corral:remove}'],
   ['a.b: 1\na: { b: 2 }', 'two values for a.b'],
   [FLAG.replace('[a, 1]', '[a, 0]'), 'needs a weight above 0'],
@@ -51,6 +53,15 @@ it('lets a stored value that would now be refused stay beside a change', async (
   const changes = [{ name: 'renamed', format: 'yaml', content: 'ratio: 1.0\nsmall: 1.5e-3' }] as const;
   await stage.run(store.publish({ scope: SCOPE, changes }));
   await expect(publish('ratio: 1.0\nproxy: null\nv: "1.10"\nn: 0.5')).resolves.toBeDefined();
+});
+
+it('takes `off` where it is meant as a word', async () => {
+  await publish('mode: auto\nkept: off', { force: true });
+  const flag =
+    '{ state: ENABLED, variants: { on: true, off: false }, defaultVariant: off, targeting: { fractional: [[on, 1], [off, 9]] } }';
+  await publish(`mode: off\nkept: off\nquoted: 'no'\nlevel: OFF\ntext: no way\nflags: { f: ${flag} }`);
+  await set('typed', 'off');
+  expect(await values()).toMatchObject({ mode: 'off', kept: 'off', quoted: 'no', level: 'OFF', typed: 'off' });
 });
 
 it('refuses an edit that another document hides, or the profile of every replica', async () => {

@@ -19,6 +19,9 @@ const WARNINGS_MAX = 10;
 const SWITCH = /^(?:true|false|yes|no|on|off)$/iu;
 /** Each check needs parsed documents, so it runs only for a text in which its pattern is found. */
 const MAY_RESPELL = /\d\.\d*0\b|\d[eE][-+]?\d|\b0[xo]|[\s[,]\+?\.\d|[\s[,]\+\d|\d\.(?!\w)/u;
+/** YAML 1.1 reads these as false. `OFF` and `NO` are left out, because they are usually a log level and a country. */
+const OLD_FALSE = /\b(?:[Oo]ff|[Nn]o)\b/u;
+const NAMES_VARIANT = /^\/(?:flags|\$evaluators)\b.*\/(?:defaultVariant$|targeting\/|\d)/u;
 /** Nothing but a number is written so. */
 const SCIENTIFIC = /^-?\d\.\d+e[-+]\d+$/iu;
 const MAY_BE_DOUBTFUL = /null|~|:\s*$|fractional|"(?:true|false)"|'(?:true|false)'|\b(?:yes|no|on|off)\b/imu;
@@ -106,28 +109,38 @@ export async function checkKeepsFiles(
   }
 }
 
-/** A program gets `1.10` as `1.1`, which is another version. A number that an earlier document has had may stay. @throws InvalidInputError */
+/**
+ * A program gets `1.10` as `1.1`, which is another version, and `off` as a string, which counts as true. What an earlier document has had
+ * may stay. @throws InvalidInputError
+ */
 export async function checkSpelling(
   document: EncryptableDocument,
   readKnown: () => Promise<EncryptableDocument[]>,
   scope: Scope,
 ): Promise<void> {
-  if (document.format !== 'yaml' || !MAY_RESPELL.test(document.content)) return;
+  if (document.format !== 'yaml' || ![MAY_RESPELL, OLD_FALSE].some((each) => each.test(document.content))) return;
   const texts = await textsOf(document, scope);
-  const respelled = [...leavesOf(await valuesOf(document, scope))].filter(
-    ([pointer, value]) =>
-      typeof value === 'number' &&
-      String(value) !== texts.get(pointer) &&
-      !SCIENTIFIC.test(texts.get(pointer) as string),
+  const misread = [...leavesOf(await valuesOf(document, scope))].filter(([pointer, value]) =>
+    typeof value === 'number'
+      ? String(value) !== texts.get(pointer) && !SCIENTIFIC.test(texts.get(pointer) as string)
+      : typeof value === 'string' &&
+        texts.get(pointer) === 'false' &&
+        OLD_FALSE.test(value) &&
+        !NAMES_VARIANT.test(pointer),
   );
-  if (respelled.length === 0) return;
+  if (misread.length === 0) return;
   const before = await Promise.all((await readKnown()).map((each) => textsOf(each, scope)));
-  const [pointer] = respelled.find(([at]) => before.every((each) => each.get(at) !== texts.get(at))) ?? [];
-  if (pointer !== undefined)
+  for (const [pointer, value] of misread) {
+    const earlier = before.flatMap((each) => each.get(pointer) ?? []);
+    // In place of another word, as in `mode: auto`, `off` is meant as a string.
+    if (earlier.some((text) => (typeof value === 'number' ? text === texts.get(pointer) : text !== 'true'))) continue;
     throw new InvalidInputError(
       documentId(document) + pointer,
-      'is a number, and would lose its spelling, as 1.10 becomes 1.1; put it in quotes, or write it as a plain decimal without trailing zeros',
+      typeof value === 'number'
+        ? 'is a number, and would lose its spelling, as 1.10 becomes 1.1; put it in quotes, or write it as a plain decimal without trailing zeros'
+        : 'is a boolean in YAML 1.1, but would arrive as a string, which counts as true; write false, or put it in quotes',
     );
+  }
 }
 
 const textsOf = async (document: EncryptableDocument, scope: Scope): Promise<Map<string, ConfigValue>> =>
