@@ -13,6 +13,13 @@ describe("writes to keys of Consul's API", () => {
   const setPolicy = async (policy: object): Promise<void> =>
     expect((await two.as('root').send('PUT', '/v1/config/namespaces/shop/policy', policy)).status).toBe(200);
 
+  it('may be YAML that only the parser of their client reads as meant', async () => {
+    for (const text of ['a: 1', 'probability: 1.0\ndebug: off']) {
+      await set('shop/spelling.yml', text);
+      expect(await values('shop/spelling', root)).toEqual({ 'shop/spelling.yml': text });
+    }
+  });
+
   it('come back byte for byte, under their own names', async () => {
     const keys = {
       foo: 'no namespace',

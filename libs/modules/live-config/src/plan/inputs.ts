@@ -8,7 +8,16 @@ import type { Supplies } from './supplies.js';
 
 export type Change = Pick<
   ReleaseRequest,
-  'changes' | 'edits' | 'emergency' | 'expectedRelease' | 'file' | 'force' | 'reapply' | 'schemas' | 'source'
+  | 'changes'
+  | 'edits'
+  | 'emergency'
+  | 'expectedRelease'
+  | 'file'
+  | 'force'
+  | 'isVerbatim'
+  | 'reapply'
+  | 'schemas'
+  | 'source'
 >;
 
 /** What is stored when a change is planned. */

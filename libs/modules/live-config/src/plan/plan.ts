@@ -77,6 +77,7 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
       each.given,
       [before.get(each.id), ...new Set([...before.values(), ...supplied.values()])],
       state,
+      change,
     );
     // A writer who names the release has seen what the document holds.
     if ((file ?? change.expectedRelease) === undefined) await checkKeepsFiles(each.stored, before.get(each.id), state);
@@ -141,6 +142,7 @@ async function checkWritten(
   given: EncryptableDocument,
   earlier: readonly (EncryptableDocument | undefined)[],
   { keys, scope }: State,
+  { isVerbatim = false }: Change,
 ): Promise<void> {
   const [present] = earlier;
   const isEmpty = ({ content, format }: EncryptableDocument): boolean =>
@@ -157,7 +159,7 @@ async function checkWritten(
     );
     return (await Promise.all(opened)).flat();
   };
-  await checkSpelling(given, readKnown, scope);
+  if (!isVerbatim) await checkSpelling(given, readKnown, scope);
 }
 
 /** Adds what must be remembered of the file. */

@@ -78,6 +78,8 @@ export interface ReleaseRequest extends JudgingOptions {
   readonly reapply?: boolean | undefined;
   /** Releases a change that seems unable to take effect, such as one that running replicas reject. Schemas and the policy still apply. */
   readonly force?: boolean | undefined;
+  /** @internal Says that the readers parse the text themselves, as Consul's clients do, so `1.10` and `off` reach them as written. */
+  readonly isVerbatim?: boolean | undefined;
   /** The reason for releasing at once, without the approval or the strategy that the namespace requires. It aborts a running rollout. */
   readonly emergency?: string | undefined;
 }

@@ -50,6 +50,7 @@ export const RELEASE_REQUEST: OptionNames<ReleaseRequest> = {
   source: true,
   file: true,
   reapply: true,
+  isVerbatim: true,
   force: true,
   emergency: true,
 };

@@ -250,7 +250,8 @@ export class KeyTransactions {
       const documents = own.length === 0 ? [] : await editKeys(state.keys, own, await this.loader.loadSchemas(stable));
       // Consul's keys need no application, so a new name that resembles another is no mistake.
       const force = release === 0;
-      if (isRead || documents.length > 0) parts.push({ scope, expectedRelease: release, changes: documents, force });
+      if (isRead || documents.length > 0)
+        parts.push({ scope, expectedRelease: release, changes: documents, force, isVerbatim: true });
     }
     return parts;
   }

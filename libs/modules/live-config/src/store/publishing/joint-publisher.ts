@@ -16,6 +16,7 @@ export interface JointPart {
   readonly expectedRelease: number;
   readonly changes: readonly DocumentChange[];
   readonly force?: boolean;
+  readonly isVerbatim?: boolean;
 }
 
 export interface JointNote {
