@@ -11,7 +11,9 @@ const BUILT_FROM = join(CACHE, 'console.sha256');
 /** What goes into the bundle, and how it is made. */
 const INPUTS = ['index.html', 'package.json', 'public', 'src', 'vite.config.js'];
 /** The files behind `@corral/serving/rules`. */
-const RULES = ['rules', 'access/access', 'instance-state'].map((name) => `../../libs/api/serving/src/${name}.ts`);
+const RULES = ['rules', 'access/access', 'instance-state', 'portable-key'].map(
+  (name) => `../../libs/api/serving/src/${name}.ts`,
+);
 
 function digestOfInputs() {
   const hash = createHash('sha256');

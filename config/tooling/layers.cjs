@@ -403,6 +403,7 @@ const layers = {
       'agent',
       'timing',
       'run',
+      'serving',
       'importers',
     ],
     npm: ['@bomb.sh/tab', '@commander-js/extra-typings', 'commander', 'yaml'],

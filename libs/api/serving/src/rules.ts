@@ -2,3 +2,4 @@
 export type { Subject } from '@corral/api/internal';
 export { hasRole } from './access/access.js';
 export { type InstanceState, stateOf } from './instance-state.js';
+export { portableKeyOf } from './portable-key.js';

@@ -1,7 +1,8 @@
 /** Compares two scopes, each of which may lie in a context of its own. The target decides what differs and what is held back. */
 import type { ConfigApi } from '@corral/api';
 import type { KeyComparison, KeyDifference, KeyTable } from '@corral/live-config';
-import { checkScope, portableKeyOf } from '@corral/live-config/internal';
+import { checkScope } from '@corral/live-config/internal';
+import { portableKeyOf } from '@corral/serving/rules';
 import { UsageError } from '../../../command.js';
 import { chooseContext } from '../../../contexts/choose-context.js';
 import { tableOf } from '../../../print-lines.js';

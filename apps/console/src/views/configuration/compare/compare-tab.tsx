@@ -1,4 +1,5 @@
 import type { EffectiveKey } from '@corral/live-config';
+import { portableKeyOf } from '@corral/serving/rules';
 import { Button, Group, Select, Skeleton, Stack, Text } from '@mantine/core';
 import { useLocation } from 'wouter';
 import { path } from '../../../common/api/request.js';
@@ -14,7 +15,7 @@ import { DEFAULTS, nameOf, type Scope } from '../scope.js';
 import { useApplications } from '../use-scopes.js';
 import { Differences } from './differences.js';
 import { KeyChooser } from './key-chooser.js';
-import { fragmentOf, portableKeyOf, type Promotion } from './promotion.js';
+import { fragmentOf, type Promotion } from './promotion.js';
 
 /** Browsers refuse a much longer address. */
 const LINK_LENGTH_MAX = 1_000_000;

@@ -1,5 +1,6 @@
 /** Carries chosen keys to the console of another environment. They travel in the fragment of a link, which no server receives. */
 import type { PortableKey } from '@corral/live-config';
+import { portableKeyOf } from '@corral/serving/rules';
 
 const PREFIX = '#promote=';
 
@@ -9,11 +10,6 @@ export interface Promotion {
   readonly from: string;
   readonly profiles: readonly string[];
   readonly keys: readonly PortableKey[];
-}
-
-export function portableKeyOf(key: PortableKey): PortableKey {
-  const { isEnvironmentKey, isInherited, isNumber, isSecret, isString, name, path, profile, text } = key;
-  return { name, path, text, profile, isNumber, isString, isInherited, isSecret, isEnvironmentKey };
 }
 
 export const fragmentOf = (promotion: Promotion): string => PREFIX + encodeURIComponent(JSON.stringify(promotion));

@@ -1,4 +1,5 @@
 /** After an edit, a promotion or a change of secrecy, a subscriber reads exactly the given value at that path, and all others as before. */
+import { portableKeyOf } from '@corral/serving/rules';
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { stringify as toToml } from 'smol-toml';
@@ -7,7 +8,6 @@ import { client, stage } from '../../store-stage.fake.js';
 import { SOURCE_FORMATS, type SourceFormat } from '../../values/documents.js';
 import { KeyRing } from '../../values/encryption/key-ring.js';
 import { propertiesOf, propertiesText } from '../../values/formats/properties-view.js';
-import { portableKeyOf } from '../../values/keys/promotion.js';
 import type { KeyEdit } from '../../values/keys/types.js';
 import type { ConfigTree, ConfigValue } from '../../values/tree.js';
 import type { ConfigStore } from '../config-store.js';

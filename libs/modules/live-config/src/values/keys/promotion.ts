@@ -108,9 +108,3 @@ export function chooseDifferences(
     patterns.some((pattern) => (heldBack === undefined ? matchesKey(pattern, name) : pattern === name)),
   );
 }
-
-/** Leaves out the fields that a comparison does not take. */
-export function portableKeyOf(key: PortableKey): PortableKey {
-  const { isEnvironmentKey, isInherited, isNumber, isSecret, isString, name, path, profile, text } = key;
-  return { name, path, text, profile, isNumber, isString, isInherited, isSecret, isEnvironmentKey };
-}

@@ -1,0 +1,7 @@
+import type { PortableKey } from '@corral/live-config';
+
+/** Leaves out the fields that a comparison does not take. */
+export function portableKeyOf(key: PortableKey): PortableKey {
+  const { isEnvironmentKey, isInherited, isNumber, isSecret, isString, name, path, profile, text } = key;
+  return { name, path, text, profile, isNumber, isString, isInherited, isSecret, isEnvironmentKey };
+}
