@@ -45,6 +45,7 @@ export * from './registration/readiness.js';
 export * from './registration/registrar-parts.js';
 export * from './registration/registrar.js';
 export * from './registration/service-options.js';
+export * from './registration/status-keeper.js';
 export * from './restarts/stagger.js';
 export * from './restarts/supervisor-link.js';
 export * from './variables/config-of-environment.js';

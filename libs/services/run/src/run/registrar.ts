@@ -2,9 +2,9 @@ import { isTransient, type Registration, type RegistryApi } from '@corral/api';
 import type { TrafficSource } from '@corral/api/internal';
 import type { Logger } from '@corral/primitives';
 import type { DrainReport, InstanceActivity, InstanceSpec, InstanceStatus } from '@corral/registry';
+import { StatusKeeper } from '@corral/sdk/internal';
 import { type HostClock, limitLog, pauseUnlessAborted } from '@corral/timing';
 
-const RETRY_MS = 1000;
 const REASON_LENGTH_MAX = 200;
 /** A change of status is awaited for at most this long. During an outage, the end of the session or lease removes the instance. */
 const SETTLE_MS_MAX = 5000;
@@ -24,13 +24,15 @@ export interface RegistrarParts {
   readonly logger: Logger;
 }
 
-/** Brings a registration to the wanted status in the background, so that an outage never holds up the process. */
+/** Registers each start of the program as an instance of its own. The `StatusKeeper` decides when a status is written. */
 export class Registrar {
   readonly #parts: RegistrarParts;
   readonly #onRenewalFailure: (error: unknown) => void;
   readonly #closed = new AbortController();
-  /** Aborts when `#wanted` changes. */
-  #changed = new AbortController();
+  readonly #status: StatusKeeper<InstanceStatus | undefined>;
+  /** Writes go one after the other, because each needs the registration that the one before has made or ended. */
+  #writes: Promise<unknown> = Promise.resolve();
+  #isFailing = false;
   /** Aborts when `#wanted` is written, or an attempt has failed. */
   #settled = new AbortController();
   /** Aborts when the present registration ends. */
@@ -52,7 +54,15 @@ export class Registrar {
       parts.logger('warn', 'failed to renew the registration, will retry', { error }),
     );
     this.#settled.abort();
-    void this.#reconcile();
+    this.#status = new StatusKeeper({
+      timers: parts.clock,
+      signal: this.#closed.signal,
+      write: (status, outdated) => {
+        const written = this.#writes.then(() => (outdated.aborted ? undefined : this.#attempt(status)));
+        this.#writes = written.catch(() => undefined);
+        return written;
+      },
+    });
   }
 
   /** Whether consumers may know the instance. */
@@ -67,7 +77,7 @@ export class Registrar {
     if (status !== this.#wanted) {
       this.#wanted = status;
       if (this.#settled.signal.aborted) this.#settled = new AbortController();
-      this.#changed.abort();
+      this.#status.set(status);
     }
     return pauseUnlessAborted(this.#parts.clock, SETTLE_MS_MAX, this.#settled.signal, this.#closed.signal);
   }
@@ -94,28 +104,21 @@ export class Registrar {
     return this.#starts === 1 ? this.#parts.firstIncarnation : this.#parts.newIncarnation();
   }
 
-  async #reconcile(): Promise<void> {
+  async #attempt(status: InstanceStatus | undefined): Promise<void> {
     const { logger, onDenied } = this.#parts;
     const { signal } = this.#closed;
-    let hasRegistered = false;
-    let isFailing = false;
-    for (;;) {
-      await pauseUnlessAborted(this.#parts.clock, isFailing ? RETRY_MS : Infinity, this.#changed.signal, signal);
+    try {
+      await this.#write(status, signal);
+      if (status !== this.#written) logger('info', status ? 'registered' : 'deregistered', { status });
+      this.#written = status;
+      this.#isFailing = false;
+    } catch (error) {
       if (signal.aborted) return;
-      this.#changed = new AbortController();
-      const status = this.#wanted;
-      try {
-        await this.#write(status, signal);
-        if (status !== this.#written) logger('info', status ? 'registered' : 'deregistered', { status });
-        this.#written = status;
-        hasRegistered ||= status !== undefined;
-        isFailing = false;
-      } catch (error) {
-        if (signal.aborted) return;
-        if (!hasRegistered && !isTransient(error)) onDenied(error);
-        else if (!isFailing) logger('warn', 'failed to update the registration, will retry', { error });
-        isFailing = true;
-      }
+      if (this.#registered === undefined && !isTransient(error)) onDenied(error);
+      else if (!this.#isFailing) logger('warn', 'failed to update the registration, will retry', { error });
+      this.#isFailing = true;
+      throw error;
+    } finally {
       if (status === this.#wanted) this.#settled.abort();
     }
   }

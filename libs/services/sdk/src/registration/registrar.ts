@@ -2,7 +2,7 @@ import type { Timers } from '@corral/client';
 import { isLoopback, Listeners, type Logger, messageOf } from '@corral/primitives';
 import { type InstanceSpec, type Registration, servingOf } from '@corral/registry';
 import { allChecks, hasChecks, type Probes, reportActivity } from '@corral/registry/internal';
-import { keepTrying } from '@corral/timing';
+import { keepTrying, type RetryPolicy } from '@corral/timing';
 import type { Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { Server as TlsServer } from 'node:tls';
@@ -15,6 +15,7 @@ import { drainAndLeave } from './drain-and-leave.js';
 import { type Listener, portsOf } from './listening-ports.js';
 import type { ServiceOptions } from './service-options.js';
 import { localAddressOf, StartupCheck, withStatusListener } from './startup-check.js';
+import { StatusKeeper } from './status-keeper.js';
 
 /**
  * `none`: this application registers no service. `waiting`: the server does not listen yet. `registering`: the request is in flight, or
@@ -53,8 +54,7 @@ export class Registrar {
   #startupCheck: StartupCheck | undefined;
   /** Whether the application has set a status. Corral then no longer sets `UP` when the check passes. */
   #hasOwnStatus = false;
-  /** A status that is set through this object does not count as the application's own. */
-  #unwatched: Registration | undefined;
+  #status: StatusKeeper<'UP' | 'DOWN'> | undefined;
   /** What the application has last said with `setReady`. */
   #isReady = true;
   #expectsNoServer = false;
@@ -121,7 +121,7 @@ export class Registrar {
     if (isReady === this.#isReady) return;
     this.#isReady = isReady;
     this.#changes.emit();
-    if (this.#unwatched !== undefined) this.#reportReadiness(this.#unwatched);
+    if (this.#status !== undefined) this.#reportReadiness(this.#status);
   }
 
   /** @internal Whether the service declares a health check. */
@@ -172,15 +172,16 @@ export class Registrar {
 
   /** Registers in the background. Failures are logged and retried every 5 s; the service works meanwhile. */
   announce(server?: Server | Listening): void {
-    this.#keepTrying('failed to register service', this.#options?.name, () => this.register(server));
+    void keepTrying(this.#retries('failed to register service'), () => this.register(server));
   }
 
   /** Logs every failure, because the instance gets no calls until an operator has removed the cause. */
-  #keepTrying(failure: string, service: string | undefined, attempt: () => Promise<unknown>): void {
+  #retries(failure: string) {
     const { log, timers } = this.#parts;
+    const service = this.#options?.name;
     const onFailure = (error: unknown): void =>
       log('error', failure, { service, error: messageOf(error), retryMs: RETRY_AFTER_REFUSAL_MS });
-    void keepTrying({ timers, signal: this.#stop.signal, pauseMs: RETRY_AFTER_REFUSAL_MS, onFailure }, attempt);
+    return { timers, signal: this.#stop.signal, pauseMs: RETRY_AFTER_REFUSAL_MS, onFailure } satisfies RetryPolicy;
   }
 
   /**
@@ -240,9 +241,9 @@ export class Registrar {
       },
     );
     const registration = isStarting ? withStatusListener(made, () => (this.#hasOwnStatus = true)) : made;
-    if (isStarting) void check.passed.then(() => this.#reportReadiness(made));
-    this.#unwatched = made;
-    if (this.#isReady !== wasReady) this.#reportReadiness(made);
+    const status = (this.#status = this.#keeperOf(made));
+    if (isStarting) void check.passed.then(() => this.#reportReadiness(status));
+    if (this.#isReady !== wasReady) this.#reportReadiness(status);
     if (activity !== undefined) {
       const follow = (): void =>
         // The server keeps ending connections after the deregistration, because calls on them would meet the shutdown hooks.
@@ -286,16 +287,23 @@ export class Registrar {
     );
   }
 
-  /** Sets the status to `UP` while the checks have passed and the application is ready, unless it has set a status of its own. */
-  #reportReadiness(registration: Registration): void {
-    const { signal } = this.#stop;
+  /** The instance is `UP` while the checks have passed and the application is ready. */
+  #reportReadiness(status: StatusKeeper<'UP' | 'DOWN'>): void {
+    if (this.#stop.signal.aborted) return this.#changes.emit();
+    status.set(this.#isReady && this.#startupCheck?.failure === undefined ? 'UP' : 'DOWN');
+  }
+
+  /** A status that the application has set stays. `registration` must have no status listener, or the keeper's would count as such. */
+  #keeperOf(registration: Registration): StatusKeeper<'UP' | 'DOWN'> {
     const { service } = registration.instance;
-    if (signal.aborted) return this.#changes.emit();
-    this.#keepTrying('failed to report readiness', service, async () => {
-      if (this.#hasOwnStatus || registration.instance.ownStatus === 'DRAINING') return this.#changes.emit();
-      const isUp = this.#isReady && this.#startupCheck?.failure === undefined;
-      await registration.update({ status: isUp ? 'UP' : 'DOWN' }, { signal });
-      if (isUp) this.#parts.log('info', 'own health check has passed; this instance is ready', { service });
+    return new StatusKeeper({
+      ...this.#retries('failed to report readiness'),
+      write: async (status) => {
+        if (this.#hasOwnStatus || registration.instance.ownStatus === 'DRAINING') return this.#changes.emit();
+        await registration.update({ status }, { signal: this.#stop.signal });
+        if (status === 'UP')
+          this.#parts.log('info', 'own health check has passed; this instance is ready', { service });
+      },
     });
   }
 
@@ -321,7 +329,7 @@ export class Registrar {
   /** Gives the main port to another server, once the instance is registered. A configured address or port stays. */
   protected moveTo(server: Server): void {
     const options = this.#options!;
-    this.#keepTrying('failed to register port', options.name, async () => {
+    void keepTrying(this.#retries('failed to register port'), async () => {
       const registration = await this.whenRegistered;
       const place = await this.#placeOf(options, listeningAt(server));
       const ports = portsOf(this.#listeners, { ...options, ...place });
