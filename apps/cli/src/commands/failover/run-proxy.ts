@@ -6,7 +6,7 @@ import type { GroupStatus } from '@corral/failover';
 import { PlatformUnreachableError } from '@corral/platform-client';
 import { decodeRecord, encodeRecord, type Logger, messageOf } from '@corral/primitives';
 import { FileCopy } from '@corral/recipes/internal';
-import { pauseUnlessAborted } from '@corral/timing';
+import { keepTrying } from '@corral/timing';
 import { join } from 'node:path';
 import { CommandFailedError, UsageError } from '../../command.js';
 import { hostLogger } from '../../host/host-logger.js';
@@ -15,7 +15,6 @@ import type { PlatformOptions } from '../../platform/platform-options.js';
 import { withApi } from '../../platform/with-api.js';
 import { withCommandErrors } from './run-agent.js';
 
-const RETRY_MS = 1000;
 /** A host that is silent fails an attempt only after much longer. */
 const COPY_AFTER_MS = 3000;
 
@@ -56,18 +55,16 @@ export function runProxy(group: string, flags: ProxyFlags): Promise<void> {
           copy?.save(status);
         }
       });
+    let hasWarned = false;
+    const onFailure = async (error: unknown): Promise<void> => {
+      if (!isOutage(error)) throw error;
+      if (hasWarned) return;
+      hasWarned = true;
+      logger('warn', 'failed to reach Corral, will retry', { cause: messageOf(error) });
+      await useCopy();
+    };
     try {
-      for (let hasWarned = false; !signal.aborted; hasWarned = true) {
-        try {
-          return await follow();
-        } catch (error) {
-          if (signal.aborted) return;
-          if (!isOutage(error)) throw error;
-          if (!hasWarned) logger('warn', 'failed to reach Corral, will retry', { cause: messageOf(error) });
-          if (!hasWarned) await useCopy();
-        }
-        await pauseUnlessAborted(host.clock, RETRY_MS, signal);
-      }
+      await keepTrying({ timers: host.clock, signal, onFailure }, follow);
     } finally {
       cancelCopy();
       proxy.close();

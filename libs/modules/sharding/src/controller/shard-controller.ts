@@ -14,9 +14,6 @@ import { encodeOrder, encodeRoster } from '../znodes/data.js';
 import { type GroupLocation, Layout } from '../znodes/layout.js';
 import { GroupView } from './group-view.js';
 
-/** After a failure, before this process stands for election again. */
-const RETRY_MS = 1000;
-
 export interface ControllerOptions extends GroupLocation {
   /** How other processes see this candidate; `<host name>:<process id>` by default. */
   readonly id?: string;
@@ -54,7 +51,6 @@ export class ShardController {
     const retries: RetryPolicy = {
       timers: this.#client.lifetime.timers,
       signal,
-      pauseMs: RETRY_MS,
       isEndless: true,
       isFinal: (error) => error instanceof ClientClosedError,
       log: (error) =>

@@ -98,8 +98,6 @@ export class WorkerSession {
   }
 }
 
-/** After an error of the server, such as a missing permission. */
-const RETRY_MS = 1000;
 /** How often it looks whether an operator has damaged the report. */
 const CHECK_MS = 30_000;
 
@@ -150,7 +148,7 @@ class ReportWriter {
       this.#logger('warn', 'failed to report shards', { path: this.#path, cause: describeError(error) });
     const { timers } = this.#client.lifetime;
     // The end of the session is final, because the next session has a writer of its own.
-    await keepTrying({ timers, pauseMs: RETRY_MS, isFinal: hasEnded, log }, () => this.#writeChanges());
+    await keepTrying({ timers, isFinal: hasEnded, log }, () => this.#writeChanges());
   }
 
   async #writeChanges(): Promise<void> {

@@ -11,8 +11,6 @@ import { ConfigUsageError } from '../config/config-errors.js';
 import type { DutyContext } from '../duties/duty-context.js';
 import { serviceOf } from './job-scope.js';
 
-const RETRY_MS = 1000;
-
 /** Waits while Corral is unreachable. @throws ConfigUsageError if the job could run twice */
 export async function checkDefaultScope(
   { clock, coordination, uses }: Pick<DutyContext, 'clock' | 'coordination' | 'uses'>,
@@ -25,7 +23,7 @@ export async function checkDefaultScope(
   let users: readonly NameUser[] = [];
   // Credentials that may not use the short name have never run the job under it.
   const isFinal = (error: unknown): boolean => error instanceof NoAuthError || isProblem(error, 'forbidden');
-  await keepTrying({ timers: clock.background, signal, pauseMs: RETRY_MS, isFinal }, async () => {
+  await keepTrying({ timers: clock.background, signal, isFinal }, async () => {
     for await (users of coordination.useName(used, own, { signal })) break;
   });
   if (!users.some((user) => user.service === service && !user.isShared)) return;

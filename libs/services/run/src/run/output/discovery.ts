@@ -12,7 +12,6 @@ import { isDeepStrictEqual } from 'node:util';
 import type { RunOptions } from '../options.js';
 import type { StalenessLog } from '../staleness-log.js';
 
-const RETRY_MS = 1000;
 /** How long a start waits for the servers before it uses the local copy. */
 const LOCAL_COPY_AFTER_MS = 3000;
 /** The number of watches is limited, because a release can choose the names that templates watch. */
@@ -167,7 +166,7 @@ export class Discovery {
       if (!isTransient(error)) watch.answered.abort();
     };
     // An outage does not end a watch on the link, so this repeats only one that was refused or has never been answered.
-    await keepTrying({ timers: this.#options.host.clock, signal, pauseMs: RETRY_MS, isEndless: true, onFailure }, () =>
+    await keepTrying({ timers: this.#options.host.clock, signal, isEndless: true, onFailure }, () =>
       subject.startsWith('groups/')
         ? this.#followGroup(name, watch, options)
         : this.#followService(name, watch, options),
