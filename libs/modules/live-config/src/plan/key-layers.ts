@@ -1,4 +1,5 @@
 /** Reads documents as flat keys, and finds the document whose value is in force. */
+import { asStored, clearLevels, levelDocument, mapLeaves, readDocuments } from '../records/levels.js';
 import type { ReleaseRecord } from '../records/record.js';
 import type { StoredDocument } from '../values/documents.js';
 import { findPath } from '../values/editing/key-path.js';
@@ -14,7 +15,6 @@ import { limits } from '../values/limits.js';
 import { documentId, type Scope } from '../values/names.js';
 import { mergeLayers, REMOVE_MARK } from '../values/removals.js';
 import { type ConfigTree, type ConfigValue, isTree } from '../values/tree.js';
-import { asStored, clearLevels, levelDocument, mapLeaves, readDocuments } from '../znodes/levels.js';
 import type { ScopeReader } from '../znodes/scope-reader.js';
 
 /** A document with its values. If it is encrypted as a whole, they are in the clear, so only `maskedValue` may pass them on. */

@@ -1,6 +1,7 @@
 import { rewriteSecrets } from '../records/offload.js';
 import { type DocumentEntry, EMPTY_RECORD, type ReleaseRecord } from '../records/record.js';
 import type { DocumentKeyName } from '../records/types.js';
+import { inlineOf } from '../store/publishing/release-check.js';
 import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
 import { isEncrypted } from '../values/encryption/encrypted-value.js';
 import { type ChangedKey, changedKeysOf, differingNames, type FlatKeys, flatKeysOf } from '../values/keys/key-names.js';
@@ -9,7 +10,6 @@ import { type ConfigValue, isTree } from '../values/tree.js';
 import type { Draft } from './draft.js';
 import type { State } from './inputs.js';
 import { placedKeysOf, type PlacedValue } from './merge-keys.js';
-import { inlineOf } from './release-check.js';
 import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
 import { readIntact, type SecretsContext, unlessUnreadable } from './secret-holders.js';
 

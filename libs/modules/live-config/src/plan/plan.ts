@@ -8,6 +8,7 @@
  */
 import { rewriteSecrets } from '../records/offload.js';
 import type { ReleaseRecord, Supply } from '../records/record.js';
+import { warnOfEach } from '../store/planning/application-warnings.js';
 import type { TimeBudget } from '../values/background/run-in-background.js';
 import type { SourceFormat } from '../values/documents.js';
 import { overridesDocument } from '../values/effective.js';
@@ -16,7 +17,6 @@ import { InvalidInputError } from '../values/errors.js';
 import { DeclaredKeys, unreadInWords } from '../values/keys/declared-keys.js';
 import { byId, describeScope, documentId } from '../values/names.js';
 import { type ConfigValue, leavesOf } from '../values/tree.js';
-import { warnOfEach } from './application-warnings.js';
 import { applyChanges, type Draft, prepareChanges, type PreparedChange } from './draft.js';
 import { identifyFile } from './file-identity.js';
 import type { Change, State } from './inputs.js';

@@ -4,9 +4,9 @@ import { RolloutController } from '../controller/controller.js';
 import { WATCH_MS_DEFAULT } from '../records/release-watch.js';
 import type { ReleaseRequest, ReleaseResult } from '../records/types.js';
 import { client, stage, store } from '../store-stage.fake.js';
+import { isSlipOf } from '../store/planning/mistyped-scope.js';
 import type { SourceFormat } from '../values/documents.js';
 import { KeyRing } from '../values/encryption/key-ring.js';
-import { isSlipOf } from './mistyped-scope.js';
 
 const request = (
   content: string,

@@ -1,5 +1,6 @@
 /** Turns the key edits of a request into changes of documents, so that they take the same way as every other release. */
 import { valueCache } from '../records/content-cache.js';
+import { readSchemas } from '../records/levels.js';
 import { convertInBackground, rewriteSecrets } from '../records/offload.js';
 import type { ReleaseRecord } from '../records/record.js';
 import { workOf } from '../values/background/pace.js';
@@ -23,7 +24,6 @@ import { valueAt } from '../values/look-up.js';
 import { checkName, checkText, documentId } from '../values/names.js';
 import type { ConfigValue } from '../values/tree.js';
 import { unlessDenied } from '../znodes/client-port.js';
-import { readSchemas } from '../znodes/levels.js';
 import { effectiveKeysOf, type KeyLayer, readLayers, revealedText } from './key-layers.js';
 import { readInherited, type SecretsContext } from './secret-holders.js';
 

@@ -1,5 +1,6 @@
 /** Reads which keys are secret in a scope and in the defaults that it inherits. */
 import type { CurrentRelease } from '../records/current-release.js';
+import { batchesOf } from '../records/levels.js';
 import { namedValuesInBackground, rewriteSecrets, rewriteWorkOf } from '../records/offload.js';
 import type { DocumentEntry } from '../records/record.js';
 import type { Pace } from '../values/background/pace.js';
@@ -11,7 +12,6 @@ import type { SecretHolder } from '../values/encryption/secret-rule.js';
 import { IntegrityError, KeyMissingError } from '../values/errors.js';
 import type { Scope } from '../values/names.js';
 import { unlessDenied } from '../znodes/client-port.js';
-import { batchesOf } from '../znodes/levels.js';
 import type { ScopeReader } from '../znodes/scope-reader.js';
 
 export interface SecretsContext {

@@ -4,7 +4,7 @@ import { KeyRing } from '../values/encryption/key-ring.js';
 import { KeyMissingError, ParseError, TooLargeError } from '../values/errors.js';
 import { parseContent } from '../values/formats/parse.js';
 import { checkNewSchema } from '../values/validation/check-schemas.js';
-import { clearDocument, decryptAhead, levelsOf, storedDocument } from '../znodes/levels.js';
+import { clearDocument, decryptAhead, levelsOf, storedDocument } from './levels.js';
 import { convertInBackground, diffInBackground, rewriteSecrets } from './offload.js';
 
 jest.setTimeout(120_000);

@@ -1,4 +1,3 @@
-import { ReleaseCheck, type ReleaseCheckInputs } from '../plan/release-check.js';
 import type { ConfigStoreOptions } from '../records/types.js';
 import type { ConfigClient } from '../znodes/client-port.js';
 import { ScopeReader } from '../znodes/scope-reader.js';
@@ -6,6 +5,7 @@ import { Collector } from './maintenance/collector.js';
 import { PolicyStore } from './policy/policy-store.js';
 import { ProposalStore } from './policy/proposal-store.js';
 import type { PublisherInputs } from './publishing/publisher.js';
+import { ReleaseCheck, type ReleaseCheckInputs } from './publishing/release-check.js';
 import { ReleaseWriter } from './publishing/release-writer.js';
 import { checkStoreOptions } from './store-options.js';
 import { Preflight } from './subscribers/preflight.js';

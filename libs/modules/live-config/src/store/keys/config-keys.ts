@@ -12,6 +12,7 @@ import {
 } from '../../plan/key-layers.js';
 import { unlessUnreadable } from '../../plan/secret-holders.js';
 import type { CurrentRelease } from '../../records/current-release.js';
+import { readDocuments } from '../../records/levels.js';
 import { restartTestOf } from '../../records/needs-restart.js';
 import type { ReleaseRecord } from '../../records/record.js';
 import { BoundedCache } from '../../values/background/bounded-cache.js';
@@ -34,7 +35,6 @@ import type {
 } from '../../values/keys/types.js';
 import { checkProfiles, checkScope, checkText, describeScope, documentId, type Scope } from '../../values/names.js';
 import { hasCode } from '../../znodes/client-port.js';
-import { readDocuments } from '../../znodes/levels.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import type { PolicyStore } from '../policy/policy-store.js';
 import type { Subscribers } from '../subscribers/subscribers.js';

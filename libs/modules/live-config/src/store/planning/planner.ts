@@ -12,10 +12,7 @@
 import { createHmac } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { checkIsMeant } from '../../plan/mistyped-scope.js';
 import { type NamespacePolicy, rolloutUnder } from '../../plan/policy.js';
-import type { ScopeContent } from '../../plan/release-check.js';
-import { compareScope, type Comparison, noDifference } from '../../plan/scope-comparison.js';
 import { planStaging } from '../../plan/staging.js';
 import { failureInWords } from '../../plan/supplies.js';
 import type { DesiredScope, NamespacePlan, PlanOptions, PlanRequest, ScopePlan } from '../../plan/types.js';
@@ -34,7 +31,10 @@ import { type FlatKeys, flatKeysOf } from '../../values/keys/key-names.js';
 import { checkScope, describeScope, documentId, type Scope } from '../../values/names.js';
 import { knownProfileSets } from '../../values/validation/validate.js';
 import { readAudience } from '../../znodes/read-audience.js';
+import type { ScopeContent } from '../publishing/release-check.js';
 import type { StoreParts } from '../store-parts.js';
+import { checkIsMeant } from './mistyped-scope.js';
+import { compareScope, type Comparison, noDifference } from './scope-comparison.js';
 
 /** At most this many scopes are read at the same time. */
 const READS_MAX = 32;

@@ -1,5 +1,4 @@
 import type { Draft } from '../../plan/draft.js';
-import { inlineOf } from '../../plan/release-check.js';
 import { readIntact, type SecretsContext } from '../../plan/secret-holders.js';
 import type { PlanOptions, ReleasePlan, ReleasePlanRequest } from '../../plan/types.js';
 import { maskedDiffs } from '../../records/offload.js';
@@ -9,6 +8,7 @@ import { InvalidInputError } from '../../values/errors.js';
 import { checkScope, documentId } from '../../values/names.js';
 import type { PlannedRelease } from '../publishing/publisher.js';
 import { intentOf } from '../publishing/release-changes.js';
+import { inlineOf } from '../publishing/release-check.js';
 import { type RollbackMaker, rollBackTo } from '../publishing/rollbacks.js';
 
 /** Describes what publishing a change would commit. @throws as `ConfigStore.publish` */

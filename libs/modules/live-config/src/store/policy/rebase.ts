@@ -3,7 +3,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { applyChanges, changesBetween, type Draft, type PreparedChange, prepareWrite } from '../../plan/draft.js';
 import { KeyReader } from '../../plan/key-reader.js';
 import { placedKeysOf } from '../../plan/merge-keys.js';
-import { inlineOf } from '../../plan/release-check.js';
 import { valuesOf, WHOLE_DOCUMENT, withKeys } from '../../plan/restore-keys.js';
 import { readIntact, type SecretsContext } from '../../plan/secret-holders.js';
 import { rewriteSecrets } from '../../records/offload.js';
@@ -14,6 +13,7 @@ import type { EncryptableDocument } from '../../values/encryption/encrypted-docu
 import { ConflictError } from '../../values/errors.js';
 import { differingNames, isWithin } from '../../values/keys/key-names.js';
 import { documentId } from '../../values/names.js';
+import { inlineOf } from '../publishing/release-check.js';
 
 /** A list of proposals reads the keys of each. A proposal with more is outdated by any release. */
 const KEYS_MAX = 100;

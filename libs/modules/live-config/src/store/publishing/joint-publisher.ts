@@ -1,10 +1,10 @@
-import type { Precondition } from '../../plan/precondition.js';
 import type { ConfigStoreOptions } from '../../records/types.js';
 import type { DocumentChange } from '../../values/documents.js';
 import { ConflictError } from '../../values/errors.js';
 import { checkScope, type Scope } from '../../values/names.js';
 import type { ConfigClient } from '../../znodes/client-port.js';
 import { type StoreParts, storePartsOf } from '../store-parts.js';
+import type { Precondition } from './precondition.js';
 import { Publisher } from './publisher.js';
 import { intentOf } from './release-changes.js';
 

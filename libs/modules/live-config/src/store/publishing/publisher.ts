@@ -11,10 +11,7 @@
 import type { MultiOperation } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import type { Draft, DraftBuilder } from '../../plan/draft.js';
-import { checkIsMeant } from '../../plan/mistyped-scope.js';
 import { checkWatchMs, type NamespacePolicy, NO_POLICY, rolloutUnder } from '../../plan/policy.js';
-import type { Precondition } from '../../plan/precondition.js';
-import type { CheckCall, ReleaseCheck } from '../../plan/release-check.js';
 import { AT_ONCE, planStaging, type Staging } from '../../plan/staging.js';
 import { CONTROLLER } from '../../plan/supplies.js';
 import { describeRecord, type ReleaseRecord } from '../../records/record.js';
@@ -30,11 +27,14 @@ import { unlessDenied } from '../../znodes/client-port.js';
 import { type AudienceSources, readAudience } from '../../znodes/read-audience.js';
 import { previousRelease } from '../../znodes/withdrawals.js';
 import type { Collector } from '../maintenance/collector.js';
+import { checkIsMeant } from '../planning/mistyped-scope.js';
 import type { PolicyStore } from '../policy/policy-store.js';
 import type { ProposalStore } from '../policy/proposal-store.js';
 import { checkRelease } from '../reading/release-history.js';
 import type { Preflight } from '../subscribers/preflight.js';
 import { checkWait, type Subscribers } from '../subscribers/subscribers.js';
+import type { Precondition } from './precondition.js';
+import type { CheckCall, ReleaseCheck } from './release-check.js';
 import type { CheckedRelease, Commit, ReleaseWriter } from './release-writer.js';
 
 /** The publisher runs the collector once in this many releases, so that a scope stays bounded even where no controller runs. */

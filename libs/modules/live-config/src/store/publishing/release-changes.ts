@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import { skipUnreadable } from '../../plan/application-warnings.js';
 import { checkChanges, type DraftBuilder } from '../../plan/draft.js';
 import { type Plan, plan, readState } from '../../plan/plan.js';
 import { checkEdits } from '../../plan/resolve-edits.js';
@@ -13,6 +12,7 @@ import { ConflictError, InvalidInputError } from '../../values/errors.js';
 import type { KeyEdit } from '../../values/keys/types.js';
 import { limits } from '../../values/limits.js';
 import { checkScope, checkText, documentId } from '../../values/names.js';
+import { skipUnreadable } from '../planning/application-warnings.js';
 import { PUBLISH_OPTIONS, RELEASE_REQUEST } from '../store-options.js';
 import type { Subscribers } from '../subscribers/subscribers.js';
 import type { Intent } from './publisher.js';

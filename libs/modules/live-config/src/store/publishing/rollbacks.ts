@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import { warnOfOtherHalves } from '../../plan/application-warnings.js';
 import type { Draft, DraftBuilder } from '../../plan/draft.js';
 import { checkRestoredKeys, keepRestoredSecrets } from '../../plan/keep-secrets.js';
 import { KeyReader } from '../../plan/key-reader.js';
@@ -12,6 +11,7 @@ import { ForbiddenError, InvalidInputError, NotFoundError, ValidationError } fro
 import type { FlatKeys } from '../../values/keys/key-names.js';
 import { checkText, describeScope, documentId, type Scope } from '../../values/names.js';
 import { previousRelease, releasesBackwards, withdrawalsSince } from '../../znodes/withdrawals.js';
+import { warnOfOtherHalves } from '../planning/application-warnings.js';
 import { checkRelease } from '../reading/release-history.js';
 import { ROLLBACK_OPTIONS } from '../store-options.js';
 import type { Intent } from './publisher.js';

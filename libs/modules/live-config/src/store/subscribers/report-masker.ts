@@ -1,5 +1,6 @@
 import type { Ack } from '../../records/ack.js';
 import type { ReleaseNumbers } from '../../records/acknowledgement.js';
+import { clearDocument, decryptAhead, levelDocument, maskedLevel, storedDocument } from '../../records/levels.js';
 import type { DocumentEntry } from '../../records/record.js';
 import { BoundedCache } from '../../values/background/bounded-cache.js';
 import { hasEncryptedValues } from '../../values/encryption/encrypted-document.js';
@@ -7,7 +8,6 @@ import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { hiddenTexts, maskSecrets } from '../../values/encryption/mask-secrets.js';
 import { IntegrityError, KeyMissingError } from '../../values/errors.js';
 import { describeScope, type Scope } from '../../values/names.js';
-import { clearDocument, decryptAhead, levelDocument, maskedLevel, storedDocument } from '../../znodes/levels.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 
 const CACHE_BYTES_MAX = 4 * 1024 * 1024;

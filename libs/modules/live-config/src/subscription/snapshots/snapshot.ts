@@ -1,3 +1,4 @@
+import { clearDocument, decryptAhead, levelsOf, maskedLevel } from '../../records/levels.js';
 import type { ConfigDocument, EffectiveConfig, StoredDocument } from '../../values/documents.js';
 import { type LevelDocument, type MergedConfig, mergeLevels } from '../../values/effective.js';
 import { keyIdOf } from '../../values/encryption/encrypted-value.js';
@@ -5,7 +6,6 @@ import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { valueAt } from '../../values/look-up.js';
 import type { ProfiledScope, Scope } from '../../values/names.js';
 import type { ConfigValue } from '../../values/tree.js';
-import { clearDocument, decryptAhead, levelsOf, maskedLevel } from '../../znodes/levels.js';
 import type { ConfigSnapshot, SnapshotSource } from '../types.js';
 
 /** What of one scope a subscriber holds: a release's number and its documents, as they are stored. */

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { levelDocument } from '../../znodes/levels.js';
+import { levelDocument } from '../../records/levels.js';
 import { compileSchemas, schemaIssues } from './schema-check.js';
 
 const port = { type: 'integer', maximum: 9000 };

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { levelDocument } from '../../znodes/levels.js';
+import { levelDocument } from '../../records/levels.js';
 import { budgetOf } from '../background/run-in-background.js';
 import { validateProposal } from './validate.js';
 

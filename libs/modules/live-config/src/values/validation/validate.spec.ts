@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { levelDocument } from '../../znodes/levels.js';
+import { levelDocument } from '../../records/levels.js';
 import { InvalidInputError, ValidationError } from '../errors.js';
 import { compileSchema } from './json-schema.js';
 import { knownProfileSets, type Proposal, validateProposal } from './validate.js';

@@ -1,11 +1,11 @@
 /** Warnings of a change to the defaults that concern single applications. */
 import { ErrorCode } from '@corral/model';
-import type { ReleaseRecord } from '../records/record.js';
-import { LiveConfigError } from '../values/errors.js';
-import { describeScope, type Scope } from '../values/names.js';
-import { hasCode } from '../znodes/client-port.js';
-import { releasesBackwards } from '../znodes/withdrawals.js';
-import type { SecretsContext } from './secret-holders.js';
+import type { SecretsContext } from '../../plan/secret-holders.js';
+import type { ReleaseRecord } from '../../records/record.js';
+import { LiveConfigError } from '../../values/errors.js';
+import { describeScope, type Scope } from '../../values/names.js';
+import { hasCode } from '../../znodes/client-port.js';
+import { releasesBackwards } from '../../znodes/withdrawals.js';
 
 const READS_MAX = 16;
 const TAKEN_BACK_MAX = 20;

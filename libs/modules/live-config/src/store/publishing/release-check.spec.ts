@@ -2,15 +2,15 @@
 import { intercept, SCOPE } from '@corral/live-config/testing';
 import { describe, expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
-import type { ReleaseRequest } from '../records/types.js';
-import { client, stage, store } from '../store-stage.fake.js';
-import type { ConfigStore } from '../store/config-store.js';
-import { KeyRing } from '../values/encryption/key-ring.js';
-import { ValidationError } from '../values/errors.js';
-import { limits } from '../values/limits.js';
-import type { ConfigValidator } from '../values/validation/validate.js';
+import { loadTrafficCheck } from '../../plan/traffic/traffic-documents.js';
+import type { ReleaseRequest } from '../../records/types.js';
+import { client, stage, store } from '../../store-stage.fake.js';
+import { KeyRing } from '../../values/encryption/key-ring.js';
+import { ValidationError } from '../../values/errors.js';
+import { limits } from '../../values/limits.js';
+import type { ConfigValidator } from '../../values/validation/validate.js';
+import type { ConfigStore } from '../config-store.js';
 import { withinRequestSize } from './precondition.js';
-import { loadTrafficCheck } from './traffic/traffic-documents.js';
 
 const DEFAULTS = { namespace: 'shop' };
 const NOT_BOTH = { not: { required: ['a', 'b'] } };

@@ -1,21 +1,21 @@
-import type { CurrentRelease } from '../records/current-release.js';
-import { rewriteSecrets, rewriteWorkOf } from '../records/offload.js';
-import { isApplicationNode, partsOfAckName } from '../records/paths.js';
-import type { ReleaseRecord } from '../records/record.js';
-import { Pace } from '../values/background/pace.js';
-import type { TimeBudget } from '../values/background/run-in-background.js';
-import type { LevelDocument } from '../values/effective.js';
-import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
-import type { KeyRing } from '../values/encryption/key-ring.js';
-import type { Scope } from '../values/names.js';
-import { type ConfigValidator, knownProfileSets, validateProposal } from '../values/validation/validate.js';
-import { childrenOf, type ConfigClient, withSignal } from '../znodes/client-port.js';
-import { levelDocument, readDocuments, type Reading, readSchemas } from '../znodes/levels.js';
-import type { ScopeReader } from '../znodes/scope-reader.js';
-import { skipUnreadable } from './application-warnings.js';
-import type { Draft } from './draft.js';
+import type { Draft } from '../../plan/draft.js';
+import { valuesOf } from '../../plan/restore-keys.js';
+import type { CurrentRelease } from '../../records/current-release.js';
+import { levelDocument, readDocuments, type Reading, readSchemas } from '../../records/levels.js';
+import { rewriteSecrets, rewriteWorkOf } from '../../records/offload.js';
+import { isApplicationNode, partsOfAckName } from '../../records/paths.js';
+import type { ReleaseRecord } from '../../records/record.js';
+import { Pace } from '../../values/background/pace.js';
+import type { TimeBudget } from '../../values/background/run-in-background.js';
+import type { LevelDocument } from '../../values/effective.js';
+import type { EncryptableDocument } from '../../values/encryption/encrypted-document.js';
+import type { KeyRing } from '../../values/encryption/key-ring.js';
+import type { Scope } from '../../values/names.js';
+import { type ConfigValidator, knownProfileSets, validateProposal } from '../../values/validation/validate.js';
+import { childrenOf, type ConfigClient, withSignal } from '../../znodes/client-port.js';
+import type { ScopeReader } from '../../znodes/scope-reader.js';
+import { skipUnreadable } from '../planning/application-warnings.js';
 import { type Precondition, withinRequestSize } from './precondition.js';
-import { valuesOf } from './restore-keys.js';
 
 /** What a release is checked with. */
 export interface ReleaseCheckInputs {

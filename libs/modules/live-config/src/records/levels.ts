@@ -1,7 +1,3 @@
-import { isLarge, parseAhead, parseCached, parseInBackground, valueCache } from '../records/content-cache.js';
-import type { CurrentRelease } from '../records/current-release.js';
-import { rewriteSecrets, rewriteWorkOf } from '../records/offload.js';
-import type { DocumentEntry, ReleaseRecord } from '../records/record.js';
 import { nextTurn, Pace, workOf } from '../values/background/pace.js';
 import { budgetOf } from '../values/background/run-in-background.js';
 import type { StoredDocument } from '../values/documents.js';
@@ -12,7 +8,11 @@ import type { KeyRing } from '../values/encryption/key-ring.js';
 import { parseContent } from '../values/formats/parse.js';
 import { documentId, type DocumentKey, type Scope } from '../values/names.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
-import type { ScopeReader } from './scope-reader.js';
+import type { ScopeReader } from '../znodes/scope-reader.js';
+import { isLarge, parseAhead, parseCached, parseInBackground, valueCache } from './content-cache.js';
+import type { CurrentRelease } from './current-release.js';
+import { rewriteSecrets, rewriteWorkOf } from './offload.js';
+import type { DocumentEntry, ReleaseRecord } from './record.js';
 
 /** What contents are needed for, and where they may be at hand. */
 export interface Reading {

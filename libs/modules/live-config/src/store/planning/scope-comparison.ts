@@ -1,18 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
-import { sha256 } from '../records/content.js';
-import { maskedDiffs } from '../records/offload.js';
-import type { ReleaseRecord } from '../records/record.js';
-import { budgetOf } from '../values/background/run-in-background.js';
-import type { DocumentChange } from '../values/documents.js';
-import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
-import { InvalidInputError } from '../values/errors.js';
-import type { DeclaredKeys } from '../values/keys/declared-keys.js';
-import { describeScope, documentId } from '../values/names.js';
-import { type Plan, plan, readState } from './plan.js';
-import { readContent, type ScopeContent } from './release-check.js';
-import type { SecretsContext } from './secret-holders.js';
-import { FOLDER } from './supplies.js';
-import type { DesiredScope, PlanRequest, SchemaChange, ScopePlan } from './types.js';
+import { type Plan, plan, readState } from '../../plan/plan.js';
+import type { SecretsContext } from '../../plan/secret-holders.js';
+import { FOLDER } from '../../plan/supplies.js';
+import type { DesiredScope, PlanRequest, SchemaChange, ScopePlan } from '../../plan/types.js';
+import { sha256 } from '../../records/content.js';
+import { maskedDiffs } from '../../records/offload.js';
+import type { ReleaseRecord } from '../../records/record.js';
+import { budgetOf } from '../../values/background/run-in-background.js';
+import type { DocumentChange } from '../../values/documents.js';
+import type { EncryptableDocument } from '../../values/encryption/encrypted-document.js';
+import { InvalidInputError } from '../../values/errors.js';
+import type { DeclaredKeys } from '../../values/keys/declared-keys.js';
+import { describeScope, documentId } from '../../values/names.js';
+import { readContent, type ScopeContent } from '../publishing/release-check.js';
 
 const EDITS_MAX = 20;
 

@@ -1,6 +1,6 @@
-import { InvalidInputError } from '../values/errors.js';
-import { describeScope, type Scope } from '../values/names.js';
-import type { ScopeReader } from '../znodes/scope-reader.js';
+import { InvalidInputError } from '../../values/errors.js';
+import { describeScope, type Scope } from '../../values/names.js';
+import type { ScopeReader } from '../../znodes/scope-reader.js';
 import { skipUnreadable } from './application-warnings.js';
 
 /** Below this length, one letter makes another word, as in `cart` and `card`. */

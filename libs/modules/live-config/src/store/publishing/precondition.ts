@@ -1,6 +1,6 @@
 import { type MultiOperation, ops } from '@corral/client';
-import { TooLargeError } from '../values/errors.js';
-import { limits } from '../values/limits.js';
+import { TooLargeError } from '../../values/errors.js';
+import { limits } from '../../values/limits.js';
 
 /**
  * A znode outside a release's own scope that its validation relied on, with the version that was read. The version is `undefined` if the
