@@ -412,7 +412,7 @@ const layers = {
 
 /** The folders of `src` in the larger packages, from the bottom. A folder may import from itself and from those before it. */
 const rooms = {
-  'live-config': ['values', 'records', 'rollout', 'znodes', 'plan', 'store', 'controller', 'subscription'],
+  'live-config': ['values', 'records', 'rollout', 'plan', 'znodes', 'store', 'controller', 'subscription'],
   platform: ['core', 'transport', 'features', 'protocols'],
 };
 

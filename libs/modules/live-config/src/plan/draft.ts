@@ -1,6 +1,7 @@
 import type { OptionNames } from '@corral/primitives';
 import { parseInBackground, textCache, valueCache } from '../records/content-cache.js';
-import { type EncodedContent, encodeLargeContent } from '../records/content.js';
+import { encodeContent, type EncodedContent, encodeLargeContent } from '../records/content.js';
+import type { CurrentRelease } from '../records/current-release.js';
 import { convertInBackground, rewriteSecrets, rewriteWorkOf } from '../records/offload.js';
 import type { DocumentEntry, ReleaseRecord, Supply } from '../records/record.js';
 import type { DocumentChangeInfo, OutsideEdit, ReleaseResult } from '../records/types.js';
@@ -13,8 +14,18 @@ import { isEncrypted, MASK } from '../values/encryption/encrypted-value.js';
 import type { KeyRing } from '../values/encryption/key-ring.js';
 import { InvalidInputError, NotFoundError, TooLargeError } from '../values/errors.js';
 import { limits } from '../values/limits.js';
-import { byId, checkDocumentKey, documentId, KEY_TABLE, PROPERTIES_DOCUMENT, type Scope } from '../values/names.js';
+import {
+  byId,
+  checkDocumentKey,
+  checkName,
+  documentId,
+  KEY_TABLE,
+  PROPERTIES_DOCUMENT,
+  type Scope,
+} from '../values/names.js';
 import { type ConfigValue, leavesOf } from '../values/tree.js';
+import { checkNewSchema } from '../values/validation/check-schemas.js';
+import { APPLICATION_SCHEMA } from '../values/validation/schema-check.js';
 
 /** For each document. */
 const WARNINGS_MAX = 10;
@@ -237,3 +248,33 @@ export const CHANGE: OptionNames<DocumentWrite & DocumentDelete> = {
   encrypted: true,
   delete: true,
 };
+
+export const inlineOf = ({ contents }: Draft): CurrentRelease['inline'] =>
+  Object.fromEntries(contents.map(({ ref, bytes }) => [ref.hash, bytes.toString('base64')]));
+
+/**
+ * Binds schemas to documents or, with the name `*`, to the merged tree. `undefined` takes one away.
+ * @throws InvalidInputError | TooLargeError; NotFoundError when there is none to take away
+ */
+export async function withSchemas(
+  draft: Draft,
+  changes: Readonly<Record<string, unknown>>,
+  budget: TimeBudget,
+): Promise<Draft> {
+  const [schemas, contents] = [new Map(Object.entries(draft.schemas)), [...draft.contents]];
+  const pace = new Pace();
+  for (const [name, schema] of Object.entries(changes)) {
+    if (name !== APPLICATION_SCHEMA) checkName('schema name', name);
+    if (schema === undefined) {
+      if (!schemas.delete(name)) throw new NotFoundError(`schema of ${name}`);
+      continue;
+    }
+    const content = encodeContent(await checkNewSchema(schema, 'schema', budget));
+    contents.push(content);
+    if (schemas.set(name, content.ref).size > limits.schemasMax)
+      throw new TooLargeError('number of schemas', schemas.size, limits.schemasMax);
+    // Compiling a small schema takes a few milliseconds inline.
+    await pace.before(0.5);
+  }
+  return { ...draft, schemas: Object.fromEntries(schemas), contents };
+}

@@ -17,7 +17,8 @@ import {
 import { InvalidInputError } from '../values/errors.js';
 import { documentId } from '../values/names.js';
 import { type Draft, isDocumentMask, type PreparedChange, type PreparedWrite, prepareWrite } from './draft.js';
-import { holdersAmong, readInherited, readIntact, type SecretsContext, unlessUnreadable } from './secret-holders.js';
+import type { SecretsContext } from './inputs.js';
+import { holdersAmong, unlessUnreadable } from './secret-holders.js';
 
 /** What the rule needs to know about the release before, and about the rest of the new one. */
 interface Surroundings extends SecretsContext {
@@ -55,10 +56,10 @@ export async function keepRestoredSecrets(
   context: SecretsContext,
 ): Promise<{ draft: Draft; warnings: string[] }> {
   const changed = restoredIn(draft, base).filter(({ encrypted }) => !encrypted);
-  const around = await surroundingsOf(base, [], await readInherited(context), context);
+  const around = await surroundingsOf(base, [], await context.lookUp.inherited(), context);
   let { contents, documents } = draft;
   const warnings: string[] = [];
-  for (const old of around.holders.length === 0 ? [] : await readIntact(changed, context)) {
+  for (const old of around.holders.length === 0 ? [] : await context.lookUp.intact(changed)) {
     const id = documentId(old);
     const encrypted = around.before.get(id)?.encrypted === true && context.keys !== undefined;
     const ruled = await ruleOn({ ...old, encrypted }, around, true);
@@ -83,7 +84,7 @@ export async function checkRestoredKeys(draft: Draft, base: ReleaseRecord, conte
   const { keys, scope } = context;
   if (keys === undefined) return;
   const pace = new Pace();
-  for (const document of await readIntact(restoredIn(draft, base), context)) {
+  for (const document of await context.lookUp.intact(restoredIn(draft, base))) {
     await pace.before(rewriteWorkOf(document));
     await rewriteSecrets('decrypt', document, scope, keys);
   }
@@ -102,10 +103,7 @@ async function surroundingsOf(
 ): Promise<Surroundings> {
   const { keys, scope } = context;
   const pace = new Pace();
-  const [stored, memory] = await Promise.all([
-    readIntact(base.documents, context),
-    context.reader.secrets.read(scope.namespace, context.signal),
-  ]);
+  const [stored, memory] = await Promise.all([context.lookUp.intact(base.documents), context.lookUp.secretMemory()]);
   const holders = [
     // A document needs no comparison with itself, so a single one is not parsed again.
     ...(await holdersAmong([...(written.length > 1 ? written : []), ...stored], scope, keys, pace)),

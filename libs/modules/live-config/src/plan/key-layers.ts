@@ -1,21 +1,16 @@
 /** Reads documents as flat keys, and finds the document whose value is in force. */
-import { asStored, clearLevels, levelDocument, mapLeaves, readDocuments } from '../records/levels.js';
-import type { ReleaseRecord } from '../records/record.js';
+import { asStored, clearLevels, levelDocument, mapLeaves } from '../records/levels.js';
 import type { StoredDocument } from '../values/documents.js';
 import { findPath } from '../values/editing/key-path.js';
 import { isAmbiguous } from '../values/editing/typed-value.js';
-import { inMergeOrder } from '../values/effective.js';
 import { ENCRYPT_MARK } from '../values/encryption/encrypted-document.js';
 import { isEncrypted, keyIdOf, MASK } from '../values/encryption/encrypted-value.js';
 import type { KeyRing } from '../values/encryption/key-ring.js';
-import { TooLargeError } from '../values/errors.js';
 import { type FlatKeys, flatKeysOf, textOfValue } from '../values/keys/key-names.js';
 import type { EffectiveKey } from '../values/keys/types.js';
-import { limits } from '../values/limits.js';
-import { documentId, type Scope } from '../values/names.js';
+import type { Scope } from '../values/names.js';
 import { mergeLayers, REMOVE_MARK } from '../values/removals.js';
 import { type ConfigTree, type ConfigValue, isTree } from '../values/tree.js';
-import type { ScopeReader } from '../znodes/scope-reader.js';
 
 /** A document with its values. If it is encrypted as a whole, they are in the clear, so only `maskedValue` may pass them on. */
 export interface KeyLayer {
@@ -99,37 +94,4 @@ export function effectiveKeysOf(layers: readonly KeyLayer[], scope: Scope): [Eff
       };
       return [key, layer];
     });
-}
-
-/** The current release of one scope, as a combination of profiles sees it. */
-export interface ScopeLayers {
-  readonly record: ReleaseRecord;
-  readonly rollingOut: number | undefined;
-  /** The layers are in the order of merging. */
-  readonly layers: readonly KeyLayer[];
-  readonly otherDocuments: readonly string[];
-}
-
-export async function readLayers(
-  { reader, ring }: { readonly reader: ScopeReader; readonly ring: KeyRing | undefined },
-  scope: Scope,
-  profiles: readonly string[],
-  signal: AbortSignal | undefined,
-): Promise<ScopeLayers> {
-  const { inline, record, rollout } = await reader.stable(scope, signal);
-  const layers: KeyLayer[] = [];
-  const otherDocuments: string[] = [];
-  let characters = 0;
-  for (const document of inMergeOrder(
-    await readDocuments(reader, scope, record, { inline, signal }, profiles),
-    profiles,
-  )) {
-    const layer = await layerOf(document, scope, ring);
-    if (layer === undefined) otherDocuments.push(documentId(document));
-    else layers.push(layer);
-    for (const name of layer?.keys.keys() ?? []) characters += name.length;
-    if (characters > limits.keyCharactersMax)
-      throw new TooLargeError('length of the full names of all keys', characters, limits.keyCharactersMax);
-  }
-  return { record, rollingOut: rollout?.state.release, layers, otherDocuments };
 }

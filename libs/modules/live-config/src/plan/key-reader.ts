@@ -1,17 +1,16 @@
 import { rewriteSecrets } from '../records/offload.js';
 import { type DocumentEntry, EMPTY_RECORD, type ReleaseRecord } from '../records/record.js';
 import type { DocumentKeyName } from '../records/types.js';
-import { inlineOf } from '../store/publishing/release-check.js';
 import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
 import { isEncrypted } from '../values/encryption/encrypted-value.js';
 import { type ChangedKey, changedKeysOf, differingNames, type FlatKeys, flatKeysOf } from '../values/keys/key-names.js';
 import { documentId } from '../values/names.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
-import type { Draft } from './draft.js';
-import type { State } from './inputs.js';
+import { type Draft, inlineOf } from './draft.js';
+import type { SecretsContext, State } from './inputs.js';
 import { placedKeysOf, type PlacedValue } from './merge-keys.js';
 import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
-import { readIntact, type SecretsContext, unlessUnreadable } from './secret-holders.js';
+import { unlessUnreadable } from './secret-holders.js';
 
 /** Reads documents as keys in the clear, and parses each only once. It lives for one plan, because it holds secrets. */
 export class KeyReader {
@@ -53,12 +52,11 @@ export class KeyReader {
 
   /** Returns `undefined` if the release is no longer there, or is damaged. */
   async keysIn(release: number, id: string): Promise<FlatKeys | undefined> {
-    const { reader, scope, signal } = this.context;
     const place = `${release} ${id}`;
     if (!this.#byRelease.has(place)) {
-      const record = release === 0 ? EMPTY_RECORD : await reader.intactRecord(scope, release, signal);
+      const record = release === 0 ? EMPTY_RECORD : await this.context.lookUp.record(release);
       const entries = record?.documents.filter((each) => documentId(each) === id);
-      const documents = await readIntact(entries ?? [], this.context);
+      const documents = await this.context.lookUp.intact(entries ?? []);
       this.#byRelease.set(place, documents.length === entries?.length ? await this.keysOf(documents[0]) : undefined);
     }
     return this.#byRelease.get(place);
@@ -68,7 +66,7 @@ export class KeyReader {
     const entries = draft.documents.filter((each) => documentId(each) === id);
     const place = `${entries[0]?.content.hash} ${id}`;
     if (!this.#byHash.has(place)) {
-      const [document] = await readIntact(entries, { ...this.context, inline: inlineOf(draft) });
+      const [document] = await this.context.lookUp.intact(entries, inlineOf(draft));
       this.#byHash.set(place, await this.keysOf(document));
     }
     return this.#byHash.get(place)!;
@@ -94,10 +92,13 @@ export interface Side {
 }
 
 export const sideOf = async (entry: DocumentEntry | undefined, state: State): Promise<Side> =>
-  reveal(entry && (await state.read(entry)), state);
+  reveal(entry && (await state.lookUp.intact([entry]))[0], state);
 
 /** A secret that cannot be decrypted keeps its ciphertext. */
-export async function reveal(stored: EncryptableDocument | undefined, { keys, scope }: SecretsContext): Promise<Side> {
+export async function reveal(
+  stored: EncryptableDocument | undefined,
+  { keys, scope }: Pick<SecretsContext, 'keys' | 'scope'>,
+): Promise<Side> {
   if (stored === undefined) return { keys: new Map() };
   const document = (await rewriteSecrets('reveal', stored, scope, keys).catch(unlessUnreadable)) ?? stored;
   const value = isEncrypted(document.content) ? document.content : await valuesOf(document, scope);

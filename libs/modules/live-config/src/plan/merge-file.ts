@@ -200,7 +200,7 @@ async function isRemembered(
 ): Promise<boolean> {
   if (!isSame(file.document, supplied.document) || supply?.unknown?.some(({ document }) => document === id))
     return false;
-  const stored = entry && (await state.read(entry));
+  const stored = entry && (await state.lookUp.intact([entry]))[0];
   if (stored === undefined || state.keys === undefined) return (stored === undefined) === (entry === undefined);
   const renewed = await rewriteSecrets('reencrypt', stored, state.scope, state.keys).catch(unlessUnreadable);
   return renewed?.content === stored.content;

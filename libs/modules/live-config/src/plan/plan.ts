@@ -1,23 +1,22 @@
 /**
  * `plan(change, state)` says what a change means. Publishing commits its result, and every preview describes the same result, so the two
- * cannot differ. It writes nothing, and has three rules:
+ * cannot differ. It knows no znode, and has three rules:
  *
  * 1. A file changes only what has changed in that file (`merge-file.ts`).
  * 2. A value keeps its type (`values/editing/typed-value.ts`), and a secret stays secret (`keep-secrets.ts`).
  * 3. A change that cannot take effect is refused (`refusals.ts`). `publisher.ts` adds the verdicts of schemas and of running replicas.
  */
 import { rewriteSecrets } from '../records/offload.js';
-import type { ReleaseRecord, Supply } from '../records/record.js';
-import { warnOfEach } from '../store/planning/application-warnings.js';
+import type { Supply } from '../records/record.js';
 import type { TimeBudget } from '../values/background/run-in-background.js';
 import type { SourceFormat } from '../values/documents.js';
 import { overridesDocument } from '../values/effective.js';
 import { type EncryptableDocument, hasEncryptedValues } from '../values/encryption/encrypted-document.js';
 import { InvalidInputError } from '../values/errors.js';
 import { DeclaredKeys, unreadInWords } from '../values/keys/declared-keys.js';
-import { byId, describeScope, documentId } from '../values/names.js';
+import { byId, describeScope, documentId, type Scope } from '../values/names.js';
 import { type ConfigValue, leavesOf } from '../values/tree.js';
-import { applyChanges, type Draft, prepareChanges, type PreparedChange } from './draft.js';
+import { applyChanges, type Draft, prepareChanges, type PreparedChange, withSchemas } from './draft.js';
 import { identifyFile } from './file-identity.js';
 import type { Change, State } from './inputs.js';
 import { keepSecrets } from './keep-secrets.js';
@@ -25,10 +24,9 @@ import { KeyReader, reveal } from './key-reader.js';
 import { type MergedFile, mergeFile } from './merge-file.js';
 import { isSameValue, isSecret } from './merge-keys.js';
 import { checkEffect, checkKeepsFiles, checkSpelling, type Surroundings } from './refusals.js';
-import { withSchemas } from './release-builders.js';
 import { resolveEdits } from './resolve-edits.js';
-import { readInherited, readIntact, type SecretsContext, unlessUnreadable } from './secret-holders.js';
-import { fileOf, NO_SUPPLIES, readSupplies } from './supplies.js';
+import { unlessUnreadable } from './secret-holders.js';
+import { fileOf } from './supplies.js';
 
 export interface Plan {
   readonly draft: Draft;
@@ -42,24 +40,6 @@ export interface Plan {
   readonly failedRelease?: number | undefined;
 }
 
-export async function readState(
-  base: ReleaseRecord,
-  context: SecretsContext,
-  { isFile, ...known }: Partial<Pick<State, 'declared' | 'inherited' | 'profilesInUse'>> & { readonly isFile: boolean },
-): Promise<State> {
-  const { reader, scope, signal } = context;
-  return {
-    ...context,
-    base,
-    inherited: known.inherited ?? (await readInherited(context)),
-    supplies: isFile ? await readSupplies(reader, scope, base.release, signal) : NO_SUPPLIES,
-    readSupplies: () => readSupplies(reader, scope, base.release, signal),
-    declared: known.declared ?? DeclaredKeys.NONE,
-    profilesInUse: known.profilesInUse ?? [],
-    read: async (entry) => (await readIntact([entry], context))[0],
-  };
-}
-
 /** @throws InvalidInputError | ParseError | TooLargeError | NotFoundError | KeyMissingError */
 export async function plan(change: Change, state: State, budget: TimeBudget): Promise<Plan> {
   const { edits = [], force = false } = change;
@@ -68,9 +48,9 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
   const sender = fileOf(change);
   if (sender !== undefined && edits.length > 0) throw new InvalidInputError('edits', 'cannot be combined with a file');
   const file = sender && (await identifyFile(sender, written, change, state));
-  const before = byId(await readIntact(base.documents, state));
+  const before = byId(await state.lookUp.intact(base.documents));
   const supply = file === undefined ? undefined : state.supplies.byFile[file];
-  const supplied = byId(await readIntact(supply?.documents ?? [], state));
+  const supplied = byId(await state.lookUp.intact(supply?.documents ?? []));
   for (const each of force ? [] : written) {
     if (each.entry === undefined || each.given.content === before.get(each.id)?.content) continue;
     await checkWritten(
@@ -195,7 +175,7 @@ async function findSecretCopies(
   document: EncryptableDocument,
   { after, before, reader: { context } }: Surroundings,
 ): Promise<string[]> {
-  const { reader, scope, signal } = context;
+  const { lookUp, scope } = context;
   const stronger = after.filter((each) => overridesDocument(each, document));
   if (!hasEncryptedValues(document.content) || (scope.application !== undefined && stronger.length === 0)) return [];
   const [old, fresh] = [await reveal(before.get(documentId(document)), context), await reveal(document, context)];
@@ -207,23 +187,19 @@ async function findSecretCopies(
     return [...leavesOf(value)].flatMap(([at, leaf]) => (isReplaced(at, leaf) ? [{ name, leaf }] : []));
   });
   if (replaced.length === 0) return [];
-  const copiesIn = async (documents: readonly EncryptableDocument[], within: SecretsContext): Promise<string[]> => {
+  const copiesIn = async (documents: readonly EncryptableDocument[], within: Scope): Promise<string[]> => {
     const copies: string[] = [];
     for (const each of documents) {
-      const { keys } = await reveal(each, within);
+      const { keys } = await reveal(each, { ...context, scope: within });
       for (const { leaf, name } of replaced)
         if (keys.has(name) && [...leavesOf(keys.get(name)!.value)].some(([, own]) => isSameValue(leaf, own)))
-          copies.push(`${describeScope(within.scope)} keeps the old ${name} in its document ${documentId(each)}`);
+          copies.push(`${describeScope(within)} keeps the old ${name} in its document ${documentId(each)}`);
     }
     return copies;
   };
-  if (scope.application !== undefined) return copiesIn(stronger, context);
-  const ofApplications = await warnOfEach(context, async (own) => {
-    const { inline, record } = await reader.stable(own, signal);
-    const within = { ...context, scope: own, inline };
-    return copiesIn(await readIntact(record.documents, within), within);
-  });
-  return [...(await copiesIn(stronger, context)), ...ofApplications];
+  if (scope.application !== undefined) return copiesIn(stronger, scope);
+  const ofApplications = await lookUp.warnOfEach(copiesIn);
+  return [...(await copiesIn(stronger, scope)), ...ofApplications];
 }
 
 /** The search for a similar name is slow, so a file with more new keys than this has only the first ones checked. */

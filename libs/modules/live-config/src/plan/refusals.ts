@@ -100,7 +100,7 @@ export async function checkKeepsFiles(
   if (staying.size === 0 || lost.size === 0) return;
   for (const [file, { documents }] of filesInForce(await state.readSupplies())) {
     const entry = documents.find((each) => documentId(each) === documentId(document));
-    const own = await sectionsOf(entry && (await state.read(entry)));
+    const own = await sectionsOf(entry && (await state.lookUp.intact([entry]))[0]);
     if (own.some((name) => lost.has(name)) && !own.some((name) => staying.has(name)))
       throw new InvalidInputError(
         documentId(document),

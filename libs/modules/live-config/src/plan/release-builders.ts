@@ -1,17 +1,12 @@
-import { encodeContent, type EncodedContent, encodeLargeContent, reencodeContent } from '../records/content.js';
+import { type EncodedContent, encodeLargeContent, reencodeContent } from '../records/content.js';
 import { rewriteSecrets, rewriteWorkOf } from '../records/offload.js';
 import type { DocumentEntry, ReleaseRecord } from '../records/record.js';
 import type { RollbackOptions } from '../records/types.js';
 import { Pace } from '../values/background/pace.js';
-import type { TimeBudget } from '../values/background/run-in-background.js';
 import type { KeyRing } from '../values/encryption/key-ring.js';
-import { NotFoundError, TooLargeError } from '../values/errors.js';
-import { limits } from '../values/limits.js';
-import { checkName, documentId, type Scope } from '../values/names.js';
-import { checkNewSchema } from '../values/validation/check-schemas.js';
-import { APPLICATION_SCHEMA } from '../values/validation/schema-check.js';
+import { documentId, type Scope } from '../values/names.js';
 import type { ScopeReader } from '../znodes/scope-reader.js';
-import { changesBetween, type Draft, type DraftBuilder } from './draft.js';
+import { changesBetween, type DraftBuilder } from './draft.js';
 
 /** A release that repeats the documents of an old one, and its schemas if so wished. */
 export function repeatRelease(
@@ -31,33 +26,6 @@ export function repeatRelease(
     const draft = { documents, schemas, contents: contents.flatMap((content) => content ?? []) };
     return release === 0 ? draft : { ...draft, rollbackOf: release, sources: [release] };
   };
-}
-
-/**
- * Binds schemas to documents or, with the name `*`, to the merged tree. `undefined` takes one away.
- * @throws InvalidInputError | TooLargeError; NotFoundError when there is none to take away
- */
-export async function withSchemas(
-  draft: Draft,
-  changes: Readonly<Record<string, unknown>>,
-  budget: TimeBudget,
-): Promise<Draft> {
-  const [schemas, contents] = [new Map(Object.entries(draft.schemas)), [...draft.contents]];
-  const pace = new Pace();
-  for (const [name, schema] of Object.entries(changes)) {
-    if (name !== APPLICATION_SCHEMA) checkName('schema name', name);
-    if (schema === undefined) {
-      if (!schemas.delete(name)) throw new NotFoundError(`schema of ${name}`);
-      continue;
-    }
-    const content = encodeContent(await checkNewSchema(schema, 'schema', budget));
-    contents.push(content);
-    if (schemas.set(name, content.ref).size > limits.schemasMax)
-      throw new TooLargeError('number of schemas', schemas.size, limits.schemasMax);
-    // Compiling a small schema takes a few milliseconds inline.
-    await pace.before(0.5);
-  }
-  return { ...draft, schemas: Object.fromEntries(schemas), contents };
 }
 
 /** A release in which everything encrypted is so with the ring's first key. */

@@ -1,6 +1,5 @@
 /** Turns the key edits of a request into changes of documents, so that they take the same way as every other release. */
 import { valueCache } from '../records/content-cache.js';
-import { readSchemas } from '../records/levels.js';
 import { convertInBackground, rewriteSecrets } from '../records/offload.js';
 import type { ReleaseRecord } from '../records/record.js';
 import { workOf } from '../values/background/pace.js';
@@ -23,9 +22,8 @@ import { limits } from '../values/limits.js';
 import { valueAt } from '../values/look-up.js';
 import { checkName, checkText, documentId } from '../values/names.js';
 import type { ConfigValue } from '../values/tree.js';
-import { unlessDenied } from '../znodes/client-port.js';
-import { effectiveKeysOf, type KeyLayer, readLayers, revealedText } from './key-layers.js';
-import { readInherited, type SecretsContext } from './secret-holders.js';
+import type { SecretsContext } from './inputs.js';
+import { effectiveKeysOf, type KeyLayer, revealedText } from './key-layers.js';
 
 /** An edit parses its document about this often. */
 const PARSES_PER_EDIT = 3;
@@ -122,7 +120,7 @@ function checkEdit(edit: KeyEdit, field: string): KeyEdit {
 async function readEditable(
   base: ReleaseRecord,
   { changes, edits }: { readonly changes: readonly DocumentChange[]; readonly edits: readonly KeyEdit[] },
-  { inline, keys, reader, scope, signal }: SecretsContext,
+  { keys, lookUp, scope }: SecretsContext,
   budget: TimeBudget,
 ): Promise<EditableDocument[]> {
   const replaced = new Set(changes.map(documentId));
@@ -134,7 +132,7 @@ async function readEditable(
     if (encrypted && keys === undefined && !isReached) continue;
     const stored = {
       ...entry,
-      content: format === 'text' ? '' : await reader.content(scope, entry.content, inline, signal),
+      content: format === 'text' ? '' : await lookUp.content(entry),
     };
     const { content } =
       encrypted && format !== 'text' ? await rewriteSecrets('reveal', stored, scope, keys, budget) : stored;
@@ -153,12 +151,13 @@ async function readTypeHints(
   edits: readonly KeyEdit[],
   context: SecretsContext,
 ): Promise<Pick<EditTask, 'inherited' | 'schemas'>> {
-  const { reader, scope, signal } = context;
   const hints = {
-    schemas: await readSchemas(reader, scope, base, { signal }),
+    schemas: await context.lookUp.schemas(base),
     inherited: new Map<string, ConfigValue>(),
   };
-  for (const { tree } of await readDefaults([...new Set(edits.flatMap(({ profile }) => profile ?? []))], context))
+  for (const { tree } of await context.lookUp.defaultLayers([
+    ...new Set(edits.flatMap(({ profile }) => profile ?? [])),
+  ]))
     for (const { name } of edits) {
       const value = valueAt(tree, name);
       if (value !== undefined) hints.inherited.set(name, value);
@@ -167,20 +166,20 @@ async function readTypeHints(
 }
 
 async function readLists(edits: readonly KeyEdit[], context: SecretsContext): Promise<(ListInForce | undefined)[]> {
-  const { keys: ring, reader, scope, signal } = context;
+  const { scope } = context;
   const ids = edits.map(({ name, profile = '' }) => listNamesIn(name).map((list) => `${profile} ${list}`));
   const wanted = new Set(ids.flat());
   if (wanted.size === 0) return [];
   const lists = new Map<string, ListInForce>();
-  const inheritedProfiles = new Set((await readInherited(context)).flatMap(({ profile }) => profile ?? []));
+  const inheritedProfiles = new Set((await context.lookUp.inherited()).flatMap(({ profile }) => profile ?? []));
   // An application's document without a profile hides the defaults of every profile, and one copy cannot stand for them all.
-  for (const { document, keys } of await readDefaults([...inheritedProfiles], context))
+  for (const { document, keys } of await context.lookUp.defaultLayers([...inheritedProfiles]))
     for (const [name, value] of document.profile === undefined ? [] : keys)
       if (isList(value)) lists.set(` ${name}`, { name, obstacle: `the profile ${document.profile} has its own` });
   for (const profile of new Set(edits.filter((_edit, i) => ids[i]!.length > 0).map((edit) => edit.profile))) {
     const profiles = profile === undefined ? [] : [profile];
-    const { layers } = await readLayers({ reader, ring }, scope, profiles, signal);
-    for (const [key, layer] of effectiveKeysOf([...(await readDefaults(profiles, context)), ...layers], scope)) {
+    const layers = await context.lookUp.layers(profiles);
+    for (const [key, layer] of effectiveKeysOf([...(await context.lookUp.defaultLayers(profiles)), ...layers], scope)) {
       const id = `${profile ?? ''} ${key.name}`;
       if (!wanted.has(id) || !isList(key.value)) continue;
       const json = await copyList(key, layer, context);
@@ -201,13 +200,4 @@ async function copyList(key: EffectiveKey, layer: KeyLayer, { keys }: SecretsCon
     if (error instanceof KeyMissingError) return undefined;
     throw error;
   }
-}
-
-async function readDefaults(
-  profiles: readonly string[],
-  { keys: ring, reader, scope, signal }: SecretsContext,
-): Promise<readonly KeyLayer[]> {
-  if (scope.application === undefined) return [];
-  const reading = readLayers({ reader, ring }, { namespace: scope.namespace }, profiles, signal);
-  return (await reading.catch(unlessDenied))?.layers ?? [];
 }

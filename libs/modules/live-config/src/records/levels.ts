@@ -1,4 +1,4 @@
-import { nextTurn, Pace, workOf } from '../values/background/pace.js';
+import { Pace } from '../values/background/pace.js';
 import { budgetOf } from '../values/background/run-in-background.js';
 import type { StoredDocument } from '../values/documents.js';
 import type { LevelDocument } from '../values/effective.js';
@@ -8,63 +8,9 @@ import type { KeyRing } from '../values/encryption/key-ring.js';
 import { parseContent } from '../values/formats/parse.js';
 import { documentId, type DocumentKey, type Scope } from '../values/names.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
-import type { ScopeReader } from '../znodes/scope-reader.js';
-import { isLarge, parseAhead, parseCached, parseInBackground, valueCache } from './content-cache.js';
-import type { CurrentRelease } from './current-release.js';
+import { parseCached, parseInBackground } from './content-cache.js';
 import { rewriteSecrets, rewriteWorkOf } from './offload.js';
-import type { DocumentEntry, ReleaseRecord } from './record.js';
-
-/** What contents are needed for, and where they may be at hand. */
-export interface Reading {
-  readonly inline?: CurrentRelease['inline'] | undefined;
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** The documents of a release that a combination of profiles (or, without one, any) sees, with their contents. */
-export async function readDocuments(
-  reader: ScopeReader,
-  scope: Scope,
-  record: ReleaseRecord,
-  { inline, signal }: Reading,
-  profiles?: readonly string[],
-): Promise<StoredDocument[]> {
-  const wanted = record.documents.filter(({ profile }) => isSeen(profile, profiles));
-  const read = async (entry: DocumentEntry): Promise<StoredDocument> =>
-    storedDocument(entry, await reader.content(scope, entry.content, inline, signal));
-  const documents: StoredDocument[] = [];
-  for (const batch of batchesOf(wanted)) documents.push(...(await Promise.all(batch.map(read))));
-  const unparsed = documents.filter(
-    ({ encrypted, format, hash }) => !encrypted && valueCache.get(hash, format) === undefined,
-  );
-  if (unparsed.reduce((sum, { format, content }) => sum + workOf(format, content), 0) <= 1) return documents;
-  const pace = new Pace();
-  for (const document of unparsed) {
-    const { hash, format, content } = document;
-    await pace.before(workOf(format, content));
-    if (isLarge(format, content))
-      await parseAhead(hash, format, content, documentId(document), budgetOf(scope, Infinity));
-    else parseCached(hash, format, content, documentId(document));
-  }
-  await nextTurn();
-  return documents;
-}
-
-/** Replies that arrive together are decompressed and verified in one turn of the event loop. */
-const BATCH_BYTES_MAX = 256 * 1024;
-
-export function batchesOf(entries: readonly DocumentEntry[]): DocumentEntry[][] {
-  const batches: DocumentEntry[][] = [];
-  let sizeBytes = Infinity;
-  for (const entry of entries) {
-    if (sizeBytes + entry.content.sizeBytes > BATCH_BYTES_MAX) {
-      batches.push([]);
-      sizeBytes = 0;
-    }
-    batches.at(-1)!.push(entry);
-    sizeBytes += entry.content.sizeBytes;
-  }
-  return batches;
-}
+import type { DocumentEntry } from './record.js';
 
 /** A document whose clear form is at hand. */
 type OpenedDocument = StoredDocument & { readonly opened?: LevelSource };
@@ -121,19 +67,6 @@ export async function clearLevels(
   return levelsOf((await decryptAhead(documents, scope, keys)).map((each) => clearDocument(each, scope, keys)));
 }
 
-/** Reads the schemas of a release by their names. @throws IntegrityError */
-export async function readSchemas(
-  reader: ScopeReader,
-  scope: Scope,
-  { schemas }: Pick<ReleaseRecord, 'schemas'>,
-  { inline, signal }: Reading,
-): Promise<Map<string, unknown>> {
-  const read = new Map<string, unknown>();
-  for (const [name, ref] of Object.entries(schemas))
-    read.set(name, JSON.parse(await reader.content(scope, ref, inline, signal)));
-  return read;
-}
-
 /** Reads documents into values. One that is still encrypted whole is a text: its values are unknown. */
 export function levelsOf(documents: readonly LevelSource[]): LevelDocument[] {
   return documents.map((document) => levelDocument(document.encrypted ? { ...document, format: 'text' } : document));
@@ -152,10 +85,6 @@ export function levelDocument(
     document.value ??
     (contentHash === undefined ? parseContent(format, content, id) : parseCached(contentHash, format, content, id));
   return { ...(profile === undefined ? {} : { profile }), name, format, content, value };
-}
-
-function isSeen(profile: string | undefined, profiles: readonly string[] | undefined): boolean {
-  return profile === undefined || profiles === undefined || profiles.includes(profile);
 }
 
 /** A document of a release with its content. */

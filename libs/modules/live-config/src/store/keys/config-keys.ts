@@ -1,18 +1,9 @@
 import { type CallOptions, callSignal } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
 import { isDeepStrictEqual } from 'node:util';
-import {
-  effectiveKeysOf,
-  type KeyLayer,
-  layerOf,
-  maskedValue,
-  readLayers,
-  revealedText,
-  type ScopeLayers,
-} from '../../plan/key-layers.js';
+import { effectiveKeysOf, type KeyLayer, layerOf, maskedValue, revealedText } from '../../plan/key-layers.js';
 import { unlessUnreadable } from '../../plan/secret-holders.js';
 import type { CurrentRelease } from '../../records/current-release.js';
-import { readDocuments } from '../../records/levels.js';
 import { restartTestOf } from '../../records/needs-restart.js';
 import type { ReleaseRecord } from '../../records/record.js';
 import { BoundedCache } from '../../values/background/bounded-cache.js';
@@ -35,7 +26,9 @@ import type {
 } from '../../values/keys/types.js';
 import { checkProfiles, checkScope, checkText, describeScope, documentId, type Scope } from '../../values/names.js';
 import { hasCode } from '../../znodes/client-port.js';
+import { readDocuments } from '../../znodes/read-documents.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
+import { readLayers, type ScopeLayers } from '../planning/stored-scope.js';
 import type { PolicyStore } from '../policy/policy-store.js';
 import type { Subscribers } from '../subscribers/subscribers.js';
 

@@ -1,6 +1,5 @@
 import { type MultiOperation, ops } from '@corral/client';
 import type { HostClock } from '@corral/timing';
-import { readSupplies } from '../../plan/supplies.js';
 import type { CurrentRelease } from '../../records/current-release.js';
 import { releaseOfName } from '../../records/paths.js';
 import type { Scope } from '../../values/names.js';
@@ -9,6 +8,7 @@ import { pruneDeclarations } from '../../znodes/declaration-store.js';
 import { pruneEndings } from '../../znodes/endings.js';
 import { partPath, type ScopeReader } from '../../znodes/scope-reader.js';
 import { isRace } from '../publishing/release-writer.js';
+import { readSupplies } from '../reading/read-supplies.js';
 
 /** An unused content is kept until it is this old, because its publisher may be about to release it. */
 const GRACE_MS = 3_600_000;

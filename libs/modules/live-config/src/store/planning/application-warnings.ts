@@ -1,16 +1,20 @@
 /** Warnings of a change to the defaults that concern single applications. */
 import { ErrorCode } from '@corral/model';
-import type { SecretsContext } from '../../plan/secret-holders.js';
 import type { ReleaseRecord } from '../../records/record.js';
 import { LiveConfigError } from '../../values/errors.js';
 import { describeScope, type Scope } from '../../values/names.js';
 import { hasCode } from '../../znodes/client-port.js';
+import type { ScopeReader } from '../../znodes/scope-reader.js';
 import { releasesBackwards } from '../../znodes/withdrawals.js';
 
 const READS_MAX = 16;
 const TAKEN_BACK_MAX = 20;
 
-type Context = Pick<SecretsContext, 'reader' | 'scope' | 'signal'>;
+interface Context {
+  readonly reader: ScopeReader;
+  readonly scope: Scope;
+  readonly signal: AbortSignal | undefined;
+}
 
 /** A warning must not fail a release, so a scope that the writer cannot read or decrypt is left out. */
 export function skipUnreadable(error: unknown): never[] {

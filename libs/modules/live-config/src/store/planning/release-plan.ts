@@ -1,5 +1,4 @@
-import type { Draft } from '../../plan/draft.js';
-import { readIntact, type SecretsContext } from '../../plan/secret-holders.js';
+import { type Draft, inlineOf } from '../../plan/draft.js';
 import type { PlanOptions, ReleasePlan, ReleasePlanRequest } from '../../plan/types.js';
 import { maskedDiffs } from '../../records/offload.js';
 import type { DocumentDiff } from '../../values/diff/documents.js';
@@ -8,8 +7,8 @@ import { InvalidInputError } from '../../values/errors.js';
 import { checkScope, documentId } from '../../values/names.js';
 import type { PlannedRelease } from '../publishing/publisher.js';
 import { intentOf } from '../publishing/release-changes.js';
-import { inlineOf } from '../publishing/release-check.js';
 import { type RollbackMaker, rollBackTo } from '../publishing/rollbacks.js';
+import { type ReadContext, readIntact } from './stored-scope.js';
 
 /** Describes what publishing a change would commit. @throws as `ConfigStore.publish` */
 export async function planRelease(
@@ -57,7 +56,7 @@ export async function planRelease(
 
 async function diffOf(
   { base, draft, record: { changes } }: PlannedRelease,
-  context: SecretsContext,
+  context: ReadContext,
 ): Promise<DocumentDiff[]> {
   const changed = new Set(changes.map(documentId));
   const read = ({ documents }: Pick<Draft, 'documents'>): Promise<EncryptableDocument[]> =>

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Plan, plan, readState } from '../../plan/plan.js';
-import type { SecretsContext } from '../../plan/secret-holders.js';
+import { type Plan, plan } from '../../plan/plan.js';
 import { FOLDER } from '../../plan/supplies.js';
 import type { DesiredScope, PlanRequest, SchemaChange, ScopePlan } from '../../plan/types.js';
 import { sha256 } from '../../records/content.js';
@@ -13,6 +12,7 @@ import { InvalidInputError } from '../../values/errors.js';
 import type { DeclaredKeys } from '../../values/keys/declared-keys.js';
 import { describeScope, documentId } from '../../values/names.js';
 import { readContent, type ScopeContent } from '../publishing/release-check.js';
+import { type ReadContext, readState } from './stored-scope.js';
 
 const EDITS_MAX = 20;
 
@@ -24,7 +24,7 @@ export interface Comparison
   readonly after: ScopeContent;
 }
 
-export interface ComparisonContext extends SecretsContext {
+export interface ComparisonContext extends ReadContext {
   /** The documents that the namespace's defaults will have when the scope is released. */
   readonly inherited: readonly EncryptableDocument[];
   readonly declared: DeclaredKeys;

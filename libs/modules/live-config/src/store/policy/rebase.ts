@@ -1,10 +1,16 @@
 /** Carries a proposal over the releases that were made after it, as long as none of them has changed one of its keys. */
 import { isDeepStrictEqual } from 'node:util';
-import { applyChanges, changesBetween, type Draft, type PreparedChange, prepareWrite } from '../../plan/draft.js';
+import {
+  applyChanges,
+  changesBetween,
+  type Draft,
+  inlineOf,
+  type PreparedChange,
+  prepareWrite,
+} from '../../plan/draft.js';
 import { KeyReader } from '../../plan/key-reader.js';
 import { placedKeysOf } from '../../plan/merge-keys.js';
 import { valuesOf, WHOLE_DOCUMENT, withKeys } from '../../plan/restore-keys.js';
-import { readIntact, type SecretsContext } from '../../plan/secret-holders.js';
 import { rewriteSecrets } from '../../records/offload.js';
 import type { ReleaseRecord } from '../../records/record.js';
 import type { DocumentKeyName } from '../../records/types.js';
@@ -13,7 +19,7 @@ import type { EncryptableDocument } from '../../values/encryption/encrypted-docu
 import { ConflictError } from '../../values/errors.js';
 import { differingNames, isWithin } from '../../values/keys/key-names.js';
 import { documentId } from '../../values/names.js';
-import { inlineOf } from '../publishing/release-check.js';
+import { planContextOf, type ReadContext, readIntact } from '../planning/stored-scope.js';
 
 /** A list of proposals reads the keys of each. A proposal with more is outdated by any release. */
 const KEYS_MAX = 100;
@@ -22,9 +28,9 @@ const KEYS_MAX = 100;
 export async function proposedKeys(
   base: ReleaseRecord,
   draft: Draft,
-  context: SecretsContext,
+  context: ReadContext,
 ): Promise<DocumentKeyName[] | undefined> {
-  const history = new KeyReader(context);
+  const history = new KeyReader(planContextOf(context));
   const keys: DocumentKeyName[] = [];
   for (const document of changesBetween(base.documents, draft.documents).map(documentId)) {
     const [old, fresh] = [base, draft].map(({ documents }) => documents.find((each) => documentId(each) === document));
@@ -41,9 +47,12 @@ export async function proposedKeys(
 export async function areUntouched(
   keys: readonly DocumentKeyName[],
   { base, current }: Readonly<Record<'base' | 'current', number>>,
-  context: SecretsContext,
+  context: ReadContext,
 ): Promise<boolean> {
-  const [history, stored] = [new KeyReader(context), new KeyReader({ ...context, keys: undefined })];
+  const [history, stored] = [
+    new KeyReader(planContextOf(context)),
+    new KeyReader(planContextOf({ ...context, keys: undefined })),
+  ];
   let release = current;
   while (release > base) {
     const record = await context.reader.intactRecord(context.scope, release, context.signal);
@@ -71,9 +80,9 @@ export async function rebaseDraft(
   draft: Draft,
   keys: readonly DocumentKeyName[],
   { base, current }: Readonly<Record<'base' | 'current', ReleaseRecord>>,
-  context: SecretsContext,
+  context: ReadContext,
 ): Promise<Draft> {
-  const history = new KeyReader(context);
+  const history = new KeyReader(planContextOf(context));
   const overtaken = changesBetween(base.documents, current.documents).map(documentId);
   const changes: PreparedChange[] = [];
   for (const id of new Set(keys.map(({ document }) => document))) {
@@ -117,7 +126,7 @@ async function withProposed(
   present: EncryptableDocument,
   proposed: EncryptableDocument,
   changed: readonly DocumentKeyName[],
-  { keys, scope }: SecretsContext,
+  { keys, scope }: ReadContext,
 ): Promise<EncryptableDocument> {
   const open = async (one: EncryptableDocument): Promise<EncryptableDocument> =>
     one.encrypted ? rewriteSecrets('reveal', one, scope, keys) : one;

@@ -6,7 +6,7 @@
  * unreferenced content, which is collected after an hour.
  *
  * This file applies the namespace's policy and runs the steps. `release-changes.ts` asks `plan/plan.ts` what a change means,
- * `plan/release-check.ts` validates the result, `plan/staging.ts` decides on a rollout, and `release-writer.ts` writes and retries.
+ * `release-check.ts` validates the result, `plan/staging.ts` decides on a rollout, and `release-writer.ts` writes and retries.
  */
 import type { MultiOperation } from '@corral/client';
 import type { Logger } from '@corral/primitives';

@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { checkChanges, type DraftBuilder } from '../../plan/draft.js';
-import { type Plan, plan, readState } from '../../plan/plan.js';
+import { type Plan, plan } from '../../plan/plan.js';
 import { checkEdits } from '../../plan/resolve-edits.js';
-import type { SecretsContext } from '../../plan/secret-holders.js';
 import { failureInWords, fileOf } from '../../plan/supplies.js';
 import { checkRolloutSpec } from '../../records/rollout-spec.js';
 import type { PublishOptions, ReleaseRequest } from '../../records/types.js';
@@ -13,12 +12,13 @@ import type { KeyEdit } from '../../values/keys/types.js';
 import { limits } from '../../values/limits.js';
 import { checkScope, checkText, documentId } from '../../values/names.js';
 import { skipUnreadable } from '../planning/application-warnings.js';
+import { type ReadContext, readState } from '../planning/stored-scope.js';
 import { PUBLISH_OPTIONS, RELEASE_REQUEST } from '../store-options.js';
 import type { Subscribers } from '../subscribers/subscribers.js';
 import type { Intent } from './publisher.js';
 
 /** What a request needs to read the state of its scope. */
-export interface StateSources extends Pick<SecretsContext, 'keys' | 'reader'> {
+export interface StateSources extends Pick<ReadContext, 'keys' | 'reader'> {
   readonly subscribers: Subscribers;
 }
 

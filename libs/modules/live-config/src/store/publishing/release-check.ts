@@ -1,7 +1,6 @@
-import type { Draft } from '../../plan/draft.js';
+import { type Draft, inlineOf } from '../../plan/draft.js';
 import { valuesOf } from '../../plan/restore-keys.js';
-import type { CurrentRelease } from '../../records/current-release.js';
-import { levelDocument, readDocuments, type Reading, readSchemas } from '../../records/levels.js';
+import { levelDocument } from '../../records/levels.js';
 import { rewriteSecrets, rewriteWorkOf } from '../../records/offload.js';
 import { isApplicationNode, partsOfAckName } from '../../records/paths.js';
 import type { ReleaseRecord } from '../../records/record.js';
@@ -13,6 +12,7 @@ import type { KeyRing } from '../../values/encryption/key-ring.js';
 import type { Scope } from '../../values/names.js';
 import { type ConfigValidator, knownProfileSets, validateProposal } from '../../values/validation/validate.js';
 import { childrenOf, type ConfigClient, withSignal } from '../../znodes/client-port.js';
+import { readDocuments, type Reading, readSchemas } from '../../znodes/read-documents.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import { skipUnreadable } from '../planning/application-warnings.js';
 import { type Precondition, withinRequestSize } from './precondition.js';
@@ -52,9 +52,6 @@ export async function readContent(
   const documents = await readDocuments(reader, scope, record, reading);
   return { scope, release: record.release, documents, schemas: await readSchemas(reader, scope, record, reading) };
 }
-
-export const inlineOf = ({ contents }: Draft): CurrentRelease['inline'] =>
-  Object.fromEntries(contents.map(({ ref, bytes }) => [ref.hash, bytes.toString('base64')]));
 
 /**
  * Checks a release before it is written: what every known combination of profiles would see of it, together with the defaults of the

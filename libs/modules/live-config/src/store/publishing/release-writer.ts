@@ -2,7 +2,7 @@ import { type Fence, MultiError, type MultiOperation, ops } from '@corral/client
 import { ErrorCode, parentPath } from '@corral/model';
 import type { HostClock } from '@corral/timing';
 import { changesBetween, type Draft, type DraftBuilder } from '../../plan/draft.js';
-import { readSupplies, withSupply } from '../../plan/supplies.js';
+import { withSupply } from '../../plan/supplies.js';
 import type { EncodedContent } from '../../records/content.js';
 import { type CurrentRelease, inlineContents } from '../../records/current-release.js';
 import { releasePath, removedPath, rolloutsPath } from '../../records/paths.js';
@@ -39,6 +39,7 @@ import { prepareContents } from '../../znodes/content-writer.js';
 import { currentReleaseWrites } from '../../znodes/current-release-recovery.js';
 import type { CurrentZnode, ScopeReader } from '../../znodes/scope-reader.js';
 import { ScopeIndex } from '../maintenance/scope-index.js';
+import { readSupplies } from '../reading/read-supplies.js';
 import { operationOf, type Precondition, withinJointSize } from './precondition.js';
 import { rememberSecrets } from './remember-secrets.js';
 

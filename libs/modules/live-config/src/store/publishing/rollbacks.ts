@@ -12,6 +12,7 @@ import type { FlatKeys } from '../../values/keys/key-names.js';
 import { checkText, describeScope, documentId, type Scope } from '../../values/names.js';
 import { previousRelease, releasesBackwards, withdrawalsSince } from '../../znodes/withdrawals.js';
 import { warnOfOtherHalves } from '../planning/application-warnings.js';
+import { planContextOf, type ReadContext } from '../planning/stored-scope.js';
 import { checkRelease } from '../reading/release-history.js';
 import { ROLLBACK_OPTIONS } from '../store-options.js';
 import type { Intent } from './publisher.js';
@@ -122,11 +123,11 @@ async function releaseAgain<Result>(
   const repeat = repeatRelease(reader, scope, repeats, options);
   const build: DraftBuilder = async (base) => {
     const draft = await repeat(base);
-    await checkRestoredKeys(draft, base, { scope, keys: maker.keys, reader, signal });
-    const kept = await keepRestoredSecrets(draft, base, { scope, keys, reader, signal });
-    const history = new KeyReader({ scope, keys: maker.keys, reader, signal });
+    await checkRestoredKeys(draft, base, planContextOf({ scope, keys: maker.keys, reader, signal }));
+    const kept = await keepRestoredSecrets(draft, base, planContextOf({ scope, keys, reader, signal }));
+    const history = new KeyReader(planContextOf({ scope, keys: maker.keys, reader, signal }));
     const change = { base: base.release, keysAfter: (id: string) => history.keysInDraft(draft, id) };
-    const undone = await undoneEmergencies(change, repeats.release, history);
+    const undone = await undoneEmergencies(change, repeats.release, history, { scope, reader, signal });
     const foreign = undone.find(({ author }) => author !== CONTROLLER && author !== (options.author ?? maker.author));
     if (foreign !== undefined && options.force !== true)
       throw new InvalidInputError('rollback', `was refused: ${describeUndone(foreign)}; to undo it, pass --force`);
@@ -156,8 +157,8 @@ async function undoneEmergencies(
   { base, keysAfter }: Change,
   target: number,
   history: KeyReader,
+  { reader, scope, signal }: Pick<ReadContext, 'reader' | 'scope' | 'signal'>,
 ): Promise<OutsideEdit[]> {
-  const { reader, scope, signal } = history.context;
   const edits: OutsideEdit[] = [];
   let count = 0;
   for await (const { record, withdrawal } of releasesBackwards(reader, scope, signal)) {

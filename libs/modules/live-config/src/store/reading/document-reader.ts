@@ -1,7 +1,7 @@
 /** Reads documents of releases, one by one or merged for a combination of profiles. */
 import type { CallOptions } from '@corral/client';
 import { type CurrentRelease, releaseFor } from '../../records/current-release.js';
-import { asStored, clearLevels, levelsOf, readDocuments, storedDocument } from '../../records/levels.js';
+import { asStored, clearLevels, levelsOf, storedDocument } from '../../records/levels.js';
 import { rewriteSecrets } from '../../records/offload.js';
 import { describeRecord, type ReleaseRecord } from '../../records/record.js';
 import type { InstanceIdentity } from '../../records/rollout-spec.js';
@@ -11,6 +11,7 @@ import { mergeLevels } from '../../values/effective.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { NotFoundError } from '../../values/errors.js';
 import { describeScope, documentId, type DocumentKey, type ProfiledScope, type Scope } from '../../values/names.js';
+import { readDocuments } from '../../znodes/read-documents.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import { checkRelease } from './release-history.js';
 

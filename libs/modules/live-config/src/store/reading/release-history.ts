@@ -1,12 +1,12 @@
 /** Reads the releases that are kept: who made them, when and why, and what differs between them. */
 import type { CallOptions } from '@corral/client';
-import { readDocuments } from '../../records/levels.js';
 import { diffInBackground } from '../../records/offload.js';
 import { describeRecord } from '../../records/record.js';
 import type { ReleaseInfo } from '../../records/types.js';
 import { checkWhole } from '../../values/check-value.js';
 import type { ReleaseDiff } from '../../values/diff/documents.js';
 import type { Scope } from '../../values/names.js';
+import { readDocuments } from '../../znodes/read-documents.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import { withdrawalsOf } from '../../znodes/withdrawals.js';
 

@@ -21,6 +21,7 @@ import { ENDINGS_RETAINED, takeCensus, writeEnding } from '../../znodes/endings.
 import { readAcks } from '../../znodes/read-acks.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import { type Withdrawals, withdrawalsSince } from '../../znodes/withdrawals.js';
+import { planContextOf } from '../planning/stored-scope.js';
 import { NAMES_MAX, releaseOf, reportOf, withdrawnReport, withUnreadKeys } from './acknowledgement.js';
 import { ReportMasker } from './report-masker.js';
 
@@ -191,7 +192,7 @@ export class Subscribers {
   async #changesIfUnread({ release, scope }: Question, signal: AbortSignal | undefined): Promise<string[]> {
     const declared = await this.declaredKeys(scope, signal);
     const record = declared.isComplete ? await this.#reader.intactRecord(scope, release, signal) : undefined;
-    const reader = new KeyReader({ scope, keys: this.#keys, reader: this.#reader, signal });
+    const reader = new KeyReader(planContextOf({ scope, keys: this.#keys, reader: this.#reader, signal }));
     const names = record === undefined ? [] : (await reader.changedBy(record)).map(({ name }) => name);
     return names.every((name) => name !== WHOLE_DOCUMENT && declared.isUnread(name)) ? names : [];
   }

@@ -1,10 +1,10 @@
 import { type CurrentRelease, releaseFor } from '../../records/current-release.js';
-import { readDocuments } from '../../records/levels.js';
 import type { ReleaseRef } from '../../records/record.js';
 import type { InstanceIdentity } from '../../records/rollout-spec.js';
 import { BoundedCache } from '../../values/background/bounded-cache.js';
 import { limits } from '../../values/limits.js';
 import type { ProfiledScope, Scope } from '../../values/names.js';
+import { readDocuments } from '../../znodes/read-documents.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import type { ScopeState, SubscriberState } from '../snapshots/snapshot.js';
 

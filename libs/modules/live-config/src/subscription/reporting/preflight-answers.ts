@@ -1,12 +1,12 @@
 import { type Logger, messageOf } from '@corral/primitives';
 import { type HostClock, keepTrying, type RetryPolicy } from '@corral/timing';
 import { releaseFor } from '../../records/current-release.js';
-import { readDocuments } from '../../records/levels.js';
 import { decodePreflightRequest, type PreflightRequest } from '../../records/preflight-request.js';
 import { EMPTY_RECORD } from '../../records/record.js';
 import type { InstanceIdentity } from '../../records/rollout-spec.js';
 import type { ProfiledScope, Scope } from '../../values/names.js';
 import type { ConfigClient } from '../../znodes/client-port.js';
+import { readDocuments } from '../../znodes/read-documents.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import type { ScopeState, SubscriberState } from '../snapshots/snapshot.js';
 
