@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Draft, DraftBuilder } from '../../plan/draft.js';
 import { checkRestoredKeys, keepRestoredSecrets } from '../../plan/keep-secrets.js';
 import { KeyReader } from '../../plan/key-reader.js';
-import { repeatRelease } from '../../plan/release-builders.js';
 import { CONTROLLER } from '../../plan/supplies.js';
 import type { ReleaseRecord } from '../../records/record.js';
 import type { OutsideEdit, RollbackOptions } from '../../records/types.js';
@@ -16,6 +15,7 @@ import { planContextOf, type ReadContext } from '../planning/stored-scope.js';
 import { checkRelease } from '../reading/release-history.js';
 import { ROLLBACK_OPTIONS } from '../store-options.js';
 import type { Intent } from './publisher.js';
+import { repeatRelease } from './release-builders.js';
 import type { StateSources } from './release-changes.js';
 
 /** `run` commits a release, or only plans it. */

@@ -1,12 +1,12 @@
-import { type EncodedContent, encodeLargeContent, reencodeContent } from '../records/content.js';
-import { rewriteSecrets, rewriteWorkOf } from '../records/offload.js';
-import type { DocumentEntry, ReleaseRecord } from '../records/record.js';
-import type { RollbackOptions } from '../records/types.js';
-import { Pace } from '../values/background/pace.js';
-import type { KeyRing } from '../values/encryption/key-ring.js';
-import { documentId, type Scope } from '../values/names.js';
-import type { ScopeReader } from '../znodes/scope-reader.js';
-import { changesBetween, type DraftBuilder } from './draft.js';
+import { changesBetween, type DraftBuilder } from '../../plan/draft.js';
+import { type EncodedContent, encodeLargeContent, reencodeContent } from '../../records/content.js';
+import { rewriteSecrets, rewriteWorkOf } from '../../records/offload.js';
+import type { DocumentEntry, ReleaseRecord } from '../../records/record.js';
+import type { RollbackOptions } from '../../records/types.js';
+import { Pace } from '../../values/background/pace.js';
+import type { KeyRing } from '../../values/encryption/key-ring.js';
+import { documentId, type Scope } from '../../values/names.js';
+import type { ScopeReader } from '../../znodes/scope-reader.js';
 
 /** A release that repeats the documents of an old one, and its schemas if so wished. */
 export function repeatRelease(
