@@ -30,7 +30,7 @@ export {
 export { checkLocalCopy, checkPoolOptions } from './check-options.js';
 export { whole as checkWholeField, whole } from './check-value.js';
 export { CheckLeases } from './checks/check-leases.js';
-export { CheckReports, storeReport } from './checks/check-reports.js';
+export { CheckReports } from './checks/check-reports.js';
 export {
   allChecks,
   hasChecks,
@@ -46,10 +46,13 @@ export {
   type TtlCheck,
   ttlOf,
 } from './checks/check-results.js';
-export { writeHostState, writeResult, writeSummary } from './checks/write-result.js';
+export { storeReport, writeHostState, writeResult, writeSummary } from './checks/write-result.js';
 export {
+  AGENT_RECORD,
+  CONSUL_PREFIX,
   hasHostAnswered,
   hasPortAccepted,
+  hasWatchedHost,
   type HealthRecord,
   healthRecordIn,
   healthWithoutCopies,
@@ -83,9 +86,7 @@ export {
   TAG_RULE,
 } from './instance/check-instance.js';
 export {
-  AGENT_RECORD,
   CONSUL_EXTRAS,
-  CONSUL_PREFIX,
   type ConsulExtras,
   consulExtrasOf,
   consulMetaOf,
@@ -98,13 +99,12 @@ export {
   escapeConsulId,
   extrasMetadata,
   fromConsulLabels,
-  hasWatchedHost,
   isInMaintenance,
   ownTaggedAddresses,
   type TaggedAddress,
   type TaggedAddresses,
 } from './instance/consul-fields.js';
-export { decodeInstance, type RegisteredInstance } from './instance/curator-json.js';
+export { decodeInstance, isLeasedInstance, leaseIdIn, type RegisteredInstance } from './instance/curator-json.js';
 export { takesWork } from './instance/instance.js';
 export { limits } from './instance/limits.js';
 export { isHttpsPort, isPortName, namedPort, PORT_NAME_RULE, portFor } from './instance/named-ports.js';
@@ -125,9 +125,9 @@ export {
   isLeaseId,
   leaseOf,
   type LeaseRecord,
+  type WriteOutcome,
 } from './lease/lease-record.js';
-export { LeaseWrites, type WriteOutcome } from './lease/lease-writes.js';
-export { isLeasedInstance, leaseIdIn } from './lease/replacement.js';
+export { InstanceWrites } from './lease/lease-writes.js';
 export { InstanceCopies } from './local-copy/instance-copies.js';
 export {
   checkInstanceFields,

@@ -17,12 +17,12 @@ import {
   encodeLeaseRecord,
   endOverride,
   hasSingleStatus,
+  InstanceWrites,
   isEvacuated,
   isOfAnother,
   leaseOf,
   LeaseOwners,
   type LeaseRecord,
-  LeaseWrites,
   newInstance,
   type Override,
   readAvailability,
@@ -98,7 +98,7 @@ export class LeaseKeeper {
   readonly #parts: UpkeepParts;
   readonly #client: Client;
   readonly #registry: Registry;
-  readonly #writes: LeaseWrites;
+  readonly #writes: InstanceWrites;
   readonly #newId: () => string;
   readonly #wallClockMs: () => number;
   readonly #isEvacuated: (instance: RegisteredInstance) => boolean;
@@ -114,7 +114,7 @@ export class LeaseKeeper {
     const { isAccepting = () => false, logger = () => undefined, revocations, timers = clock } = options;
     this.#client = client;
     this.#registry = registry;
-    this.#writes = new LeaseWrites(client, registry.layout, registry.payload);
+    this.#writes = new InstanceWrites(client, registry.layout, registry.payload);
     this.#newId = newId;
     this.#wallClockMs = options.wallClockMs ?? clock.wallClockMs;
     this.#isEvacuated = options.isEvacuated ?? (() => false);

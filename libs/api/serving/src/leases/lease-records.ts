@@ -1,7 +1,13 @@
 import type { Client, Timers } from '@corral/client';
 import { type Logger, NO_SESSION } from '@corral/primitives';
 import type { Registry } from '@corral/registry';
-import { decodeLeaseRecord, isLeaseId, leaseIdIn, type LeaseRecord, type LeaseWrites } from '@corral/registry/internal';
+import {
+  decodeLeaseRecord,
+  type InstanceWrites,
+  isLeaseId,
+  leaseIdIn,
+  type LeaseRecord,
+} from '@corral/registry/internal';
 import type { ListedLeases, RegistrationRef } from './listed-leases.js';
 
 /** Each further try requires another platform to have written the record in between. */
@@ -11,7 +17,7 @@ export const TRIES_MAX = 8;
 export interface LeaseParts {
   readonly client: Client;
   readonly registry: Registry;
-  readonly writes: LeaseWrites;
+  readonly writes: InstanceWrites;
   readonly timers: Timers;
   readonly logger: Logger;
 }

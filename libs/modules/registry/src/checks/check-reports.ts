@@ -1,6 +1,5 @@
 import { CallTimeoutError, type Client } from '@corral/client';
 import type { Logger } from '@corral/primitives';
-import { InstanceExistsError } from '../errors.js';
 import { subjectOf } from '../health/health-record.js';
 import type { CheckReport, CheckState, ServiceInstance } from '../instance/instance.js';
 import type { Registry } from '../registry.js';
@@ -12,12 +11,10 @@ import {
   reportedResult,
   RESULT_AGE_MS_MAX,
   resultNamed,
-  timesItself,
   type TtlCheck,
-  ttlCheckOf,
   ttlOf,
 } from './check-results.js';
-import { writeResult } from './write-result.js';
+import { reportableCheck, storeReport, writeResult } from './write-result.js';
 
 const RETRY_MS = 1000;
 
@@ -34,34 +31,6 @@ interface ReceivedCheck {
   written: CheckState | undefined;
   /** The writes of a check run one after another, so that the last report wins. */
   writes: Promise<unknown>;
-}
-
-/**
- * Stores one report about an instance without a session. The platform that checks the instance times the report's TTL.
- * @throws InvalidInstanceError, InstanceExistsError
- */
-export async function storeReport(
-  client: Client,
-  registry: Registry,
-  instance: ServiceInstance,
-  name: string,
-  report: CheckReport & { readonly checkFresh?: () => void },
-): Promise<void> {
-  reportableCheck(instance, name);
-  const result = { ...reportedResult(name, report), heardBy: [client.lifetime.host.newId()] };
-  await writeResult(client, registry.layout, instance, name, () => {
-    report.checkFresh?.();
-    return result;
-  });
-}
-
-function reportableCheck(instance: ServiceInstance, name: string): TtlCheck {
-  if (!timesItself(instance)) return ttlCheckOf(instance, name);
-  throw new InstanceExistsError(
-    instance.service,
-    instance.id,
-    'it has a session, so only its own process can report its checks',
-  );
 }
 
 /**

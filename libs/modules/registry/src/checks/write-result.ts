@@ -1,4 +1,5 @@
 import type { Client } from '@corral/client';
+import { InstanceExistsError } from '../errors.js';
 import {
   copiedChecksOf,
   hasHostAnswered,
@@ -11,10 +12,20 @@ import {
   subjectOf,
   UNREACHABLE,
 } from '../health/health-record.js';
-import type { HostProblem, ServiceInstance } from '../instance/instance.js';
+import type { CheckReport, HostProblem, ServiceInstance } from '../instance/instance.js';
 import type { Layout } from '../layout.js';
 import { writeRecord } from '../platform/write-record.js';
-import { isSignOfLife, resultNamed, type StoredResult, worstOf } from './check-results.js';
+import type { Registry } from '../registry.js';
+import {
+  isSignOfLife,
+  reportedResult,
+  resultNamed,
+  type StoredResult,
+  timesItself,
+  type TtlCheck,
+  ttlCheckOf,
+  worstOf,
+} from './check-results.js';
 
 /** A health record holds these facts. Everything else in it is derived from them. */
 interface Findings {
@@ -105,4 +116,32 @@ function writeResults(
     const copied = copiedChecksOf(instance);
     return JSON.stringify({ ...worstOf(checks), subject, checks, copied, ...ofHost } satisfies HealthRecord);
   });
+}
+
+/**
+ * Stores one report about an instance without a session. The platform that checks the instance times the report's TTL.
+ * @throws InvalidInstanceError, InstanceExistsError
+ */
+export async function storeReport(
+  client: Client,
+  registry: Registry,
+  instance: ServiceInstance,
+  name: string,
+  report: CheckReport & { readonly checkFresh?: () => void },
+): Promise<void> {
+  reportableCheck(instance, name);
+  const result = { ...reportedResult(name, report), heardBy: [client.lifetime.host.newId()] };
+  await writeResult(client, registry.layout, instance, name, () => {
+    report.checkFresh?.();
+    return result;
+  });
+}
+
+export function reportableCheck(instance: ServiceInstance, name: string): TtlCheck {
+  if (!timesItself(instance)) return ttlCheckOf(instance, name);
+  throw new InstanceExistsError(
+    instance.service,
+    instance.id,
+    'it has a session, so only its own process can report its checks',
+  );
 }

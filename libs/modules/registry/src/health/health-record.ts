@@ -9,7 +9,6 @@ import {
   timesItself,
   worstOf,
 } from '../checks/check-results.js';
-import { hasWatchedHost } from '../instance/consul-fields.js';
 import { objectIn, type RegisteredInstance, withHealth } from '../instance/curator-json.js';
 import type { CheckState, HostProblem, InstanceHealth, ServiceInstance } from '../instance/instance.js';
 
@@ -148,3 +147,15 @@ function withResults(instance: RegisteredInstance, record: HealthRecord | undefi
   if (record?.reason === undefined || !isOwn) return seen;
   return Object.assign(seen, { healthReason: resultOf(DEFAULT_CHECK, record.health, record.reason).reason });
 }
+
+export const CONSUL_PREFIX = 'consul-';
+/** This metadata entry holds what a Consul agent would remember of a registration, as JSON. */
+export const AGENT_RECORD = `${CONSUL_PREFIX}agent`;
+
+/** Platforms watch the host of an instance from Consul's API, because it has neither a session nor a lease that would end with the host. */
+export const hasWatchedHost = ({
+  check,
+  metadata,
+  serviceType,
+}: Pick<ServiceInstance, 'check' | 'metadata' | 'serviceType'>): boolean =>
+  serviceType === 'PERMANENT' && metadata[AGENT_RECORD] !== undefined && check === undefined;

@@ -5,21 +5,10 @@
 import { isServing } from '@corral/probes';
 import { isIP } from 'node:net';
 import { hasChecks } from '../checks/check-results.js';
+import { AGENT_RECORD, CONSUL_PREFIX } from '../health/health-record.js';
 import { isTag } from './check-instance.js';
 import type { InstanceHealth, InstanceSpec, ServiceInstance } from './instance.js';
-
-export const CONSUL_PREFIX = 'consul-';
-/** This metadata entry holds what a Consul agent would remember of a registration, as JSON. */
-export const AGENT_RECORD = `${CONSUL_PREFIX}agent`;
 const TAGS = `${CONSUL_PREFIX}tags`;
-
-/** Platforms watch the host of an instance from Consul's API, because it has neither a session nor a lease that would end with the host. */
-export const hasWatchedHost = ({
-  check,
-  metadata,
-  serviceType,
-}: Pick<ServiceInstance, 'check' | 'metadata' | 'serviceType'>): boolean =>
-  serviceType === 'PERMANENT' && metadata[AGENT_RECORD] !== undefined && check === undefined;
 
 export type ConsulStatus = 'critical' | 'passing' | 'warning';
 

@@ -305,3 +305,22 @@ function literal(value: string): UriSpec['parts'][number] {
 function variable(value: string): UriSpec['parts'][number] {
   return { value, variable: true };
 }
+
+/** The lease that a znode of an instance names; `undefined` when the instance has a session of its own, or cannot be read. */
+export function leaseIdIn(
+  { instance: { service, id } }: { readonly instance: { readonly service: string; readonly id: string } },
+  data: Buffer,
+): string | undefined {
+  try {
+    return decodeInstance(service, id, data).lease?.leaseId;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Whether a znode is an instance with a lease, under any root. */
+export function isLeasedInstance(path: string, data: Buffer | null): boolean {
+  if (data?.includes('"leaseId"') !== true) return false;
+  const [service = '', id = ''] = path.split('/').slice(-2);
+  return leaseIdIn({ instance: { service, id } }, data) !== undefined;
+}

@@ -7,8 +7,7 @@ import { hasSingleStatus, ownStatusOf, type Statuses, statusUnder, withStatuses 
 import { isEvacuated } from '../registration/evacuated.js';
 import { updateAvailability } from '../registration/stored-availability.js';
 import type { Registry } from '../registry.js';
-import { changedRecord, decodeLeaseRecord } from './lease-record.js';
-import { LeaseWrites } from './lease-writes.js';
+import { changedRecord, changeLease, decodeLeaseRecord } from './lease-record.js';
 
 /** A write is tried this often, because the instance, or a platform that changes its lease, may write at the same time. */
 const TRIES_MAX = 8;
@@ -89,14 +88,14 @@ async function write(
 ): Promise<boolean> {
   const path = registry.layout.instance(service, id);
   const { weight } = change;
-  const writes = new LeaseWrites(client, registry.layout, registry.payload);
   for (let tries = 1; ; tries += 1) {
     await client.sync(path);
     const znode = await client.getOrUndefined(path);
     if (znode === undefined) return false;
     const instance = decodeInstance(service, id, znode.data);
     const leaseId = instance.lease?.leaseId;
-    const lease = leaseId === undefined ? undefined : await client.getOrUndefined(writes.recordPath(leaseId));
+    const lease =
+      leaseId === undefined ? undefined : await client.getOrUndefined(`${registry.layout.leases}/${leaseId}`);
     const record = lease && decodeLeaseRecord(lease.data);
     change.signal?.throwIfAborted();
     // The override is stored first, so that it also applies if the registration ends before the change and then returns.
@@ -107,7 +106,8 @@ async function write(
       const weighted = changedRecord(record, weight === undefined ? {} : { weight });
       const changed = { ...weighted, instance: withStatuses(weighted.instance, statuses ?? record.instance) };
       const drainGraceMs = ownStatusOf(changed.instance) === 'UP' ? undefined : changed.drainGraceMs;
-      if ((await writes.change(leaseId, { ...changed, drainGraceMs }, lease.stat.version)) === 'done') return true;
+      const read = { leaseId, version: lease.stat.version };
+      if ((await changeLease(client, registry, read, { ...changed, drainGraceMs })) === 'done') return true;
       if (tries < TRIES_MAX) continue;
     }
     try {

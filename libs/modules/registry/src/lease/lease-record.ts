@@ -1,12 +1,29 @@
+import {
+  type Client,
+  ConnectionLossError,
+  MultiError,
+  type MultiOperation,
+  type MultiResult,
+  NoNodeError,
+  ops,
+} from '@corral/client';
 import { decodeRecord, encodeRecord } from '@corral/primitives';
+import { isOvertaken } from '@corral/recipes/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { whole } from '../check-value.js';
+import {
+  encodeInstance,
+  instanceFrom,
+  type PayloadStyle,
+  type RegisteredInstance,
+  withHealth,
+} from '../instance/curator-json.js';
 import type { InstancePatch } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import { type Override, withOverride, withStatuses } from '../instance/override.js';
+import type { Layout } from '../layout.js';
 import { newInstance, specOf } from '../registration/new-instance.js';
 import type { Lease } from '../types.js';
-import { encodeInstance, instanceFrom, type RegisteredInstance, withHealth } from '../instance/curator-json.js';
 
 /** What the ensemble keeps of a lease, so that any platform can go on with it. */
 export interface LeaseRecord {
@@ -119,4 +136,56 @@ export function leaseOf(leaseId: string, { instance, ttlMs }: LeaseRecord): Leas
 /** Checks that a TTL is within the limits for leases. @throws InvalidInstanceError */
 export function checkTtl(ttlMs: number): void {
   whole('ttlMs', ttlMs, limits.leaseTtlMsMin, limits.leaseTtlMsMax);
+}
+
+/**
+ * How a write ended. `changed` means that another write was faster or the answer was lost, so the caller must read again. `gone` means that
+ * the lease has ended.
+ */
+export type WriteOutcome = 'done' | 'changed' | 'gone';
+
+export type WriteError = MultiError | ConnectionLossError;
+
+/** Returns the index of the change that failed. */
+export function indexOf(error: WriteError | undefined): number | undefined {
+  return error instanceof MultiError ? error.index : undefined;
+}
+
+export function outcomeOf(error: WriteError | undefined): WriteOutcome {
+  if (error === undefined) return 'done';
+  if (error instanceof ConnectionLossError) return 'changed';
+  if (error.index === 0 && error.cause instanceof NoNodeError) return 'gone';
+  if (isOvertaken(error)) return 'changed';
+  throw error;
+}
+
+/** Writes all changes or none. @returns the error that names the failed change, or a lost connection */
+export async function tryMulti(
+  client: Client,
+  changes: readonly MultiOperation[],
+  onDone?: (results: readonly MultiResult[]) => void,
+): Promise<WriteError | undefined> {
+  try {
+    const results = await client.multi(changes);
+    onDone?.(results);
+    return undefined;
+  } catch (error) {
+    if (error instanceof ConnectionLossError || error instanceof MultiError) return error;
+    throw error;
+  }
+}
+
+/** Writes a changed instance together with its record. An operator's change does this too, with or without a platform. */
+export async function changeLease(
+  client: Client,
+  { layout, payload }: { readonly layout: Layout; readonly payload: PayloadStyle },
+  { leaseId, version }: { readonly leaseId: string; readonly version: number },
+  record: LeaseRecord,
+): Promise<WriteOutcome> {
+  const { instance } = record;
+  const recordWrite = ops.set(`${layout.leases}/${leaseId}`, encodeLeaseRecord(record), version);
+  const instanceWrite = ops.set(layout.instance(instance.service, instance.id), encodeInstance(instance, payload));
+  const error = await tryMulti(client, [recordWrite, instanceWrite]);
+  // The instance is missing at the moment, and will be restored from the changed record.
+  return outcomeOf(indexOf(error) === 1 ? await tryMulti(client, [recordWrite]) : error);
 }

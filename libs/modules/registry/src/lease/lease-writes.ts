@@ -12,18 +12,21 @@ import {
 import { NO_SESSION } from '@corral/primitives';
 import { isOvertaken } from '@corral/recipes/internal';
 import { InstanceExistsError } from '../errors.js';
-import { decodeInstance, encodeInstance, type PayloadStyle } from '../instance/curator-json.js';
+import { decodeInstance, encodeInstance, leaseIdIn, type PayloadStyle } from '../instance/curator-json.js';
 import type { Layout } from '../layout.js';
 import { rejectIfStatic } from '../registration/static-instances.js';
 import type { LeaseOwners } from './lease-owners.js';
-import { decodeLeaseRecord, encodeLeaseRecord, type LeaseRecord } from './lease-record.js';
-import { leaseIdIn, replacing } from './replacement.js';
-
-/**
- * How a write ended. `changed` means that another write was faster or the answer was lost, so the caller must read again. `gone` means that
- * the lease has ended.
- */
-export type WriteOutcome = 'done' | 'changed' | 'gone';
+import {
+  changeLease,
+  decodeLeaseRecord,
+  encodeLeaseRecord,
+  indexOf,
+  type LeaseRecord,
+  outcomeOf,
+  tryMulti,
+  type WriteError,
+  type WriteOutcome,
+} from './lease-record.js';
 
 /** What a grant needs from its caller. */
 interface GrantContext {
@@ -44,7 +47,7 @@ const TRIES_MAX = 4;
  *
  * The instance is a persistent znode, so that it outlives the session of every platform.
  */
-export class LeaseWrites {
+export class InstanceWrites {
   readonly #client: Client;
   readonly #layout: Layout;
   readonly #payload: PayloadStyle;
@@ -167,12 +170,8 @@ export class LeaseWrites {
   }
 
   /** Writes a changed instance together with its record. */
-  async change(leaseId: string, record: LeaseRecord, version: number): Promise<WriteOutcome> {
-    const recordWrite = ops.set(this.recordPath(leaseId), encodeLeaseRecord(record), version);
-    const error = await this.#multi([recordWrite, ops.set(this.instancePath(record), this.#json(record))], record);
-    // The instance is missing at the moment, and will be restored from the changed record.
-    if (indexOf(error) === 1) return outcomeOf(await this.#multi([recordWrite], record));
-    return outcomeOf(error);
+  change(leaseId: string, record: LeaseRecord, version: number): Promise<WriteOutcome> {
+    return changeLease(this.#client, { layout: this.#layout, payload: this.#payload }, { leaseId, version }, record);
   }
 
   /** Stores a renewal. Any write of the record counts as one. */
@@ -245,35 +244,42 @@ export class LeaseWrites {
     onDone?: (results: readonly MultiResult[]) => void,
   ): Promise<WriteError | undefined> {
     for (let tries = 1; ; tries += 1) {
-      try {
-        const results = await this.#client.multi(changes);
-        onDone?.(results);
-        return undefined;
-      } catch (error) {
-        if (error instanceof ConnectionLossError) return error;
-        if (!(error instanceof MultiError)) throw error;
-        // A multi that ends a lease creates only the departure signal, whose parent is not one of those created below.
-        const isEnd = changes[0]?.type === 'delete';
-        const isParentMissing = !isEnd && error.cause instanceof NoNodeError && changes[error.index]?.type === 'create';
-        if (!isParentMissing || tries === TRIES_MAX) return error;
-        await this.#client.ensurePath(this.#layout.leases, { mode: 'persistent', parents: 'persistent' });
-        await this.#client.ensurePath(this.#layout.service(instance.service));
-      }
+      const error = await tryMulti(this.#client, changes, onDone);
+      if (!(error instanceof MultiError)) return error;
+      // A multi that ends a lease creates only the departure signal, whose parent is not one of those created below.
+      const isEnd = changes[0]?.type === 'delete';
+      const isParentMissing = !isEnd && error.cause instanceof NoNodeError && changes[error.index]?.type === 'create';
+      if (!isParentMissing || tries === TRIES_MAX) return error;
+      await this.#client.ensurePath(this.#layout.leases, { mode: 'persistent', parents: 'persistent' });
+      await this.#client.ensurePath(this.#layout.service(instance.service));
     }
   }
 }
 
-type WriteError = MultiError | ConnectionLossError;
-
-/** Returns the index of the change that failed. */
-function indexOf(error: WriteError | undefined): number | undefined {
-  return error instanceof MultiError ? error.index : undefined;
+/**
+ * The record of a registration that replaces one whose lease still runs, as that of a service that crashed and registers again. Another
+ * caller may not replace it, unless the owner's token is gone. Of two live processes with the same id, the newer one stays. The process
+ * that it has replaced cannot replace it in turn, and gets an error that says so.
+ * @throws InstanceExistsError
+ */
+export function replacing(running: LeaseRecord, next: LeaseRecord, owners: LeaseOwners): LeaseRecord {
+  const { service, id } = next.instance;
+  if (
+    running.owner !== undefined &&
+    next.owner !== undefined &&
+    running.owner !== next.owner &&
+    !owners.isOrphan(running)
+  ) {
+    throw new InstanceExistsError(service, id, 'another caller has registered it');
+  }
+  const [there, here] = [placeOf(running), placeOf(next)];
+  if (there !== here && running.replaced === here) {
+    const advice = 'two processes use the same id; give each its own, or stop one';
+    throw new InstanceExistsError(service, id, `${there} has replaced ${here}, and is alive: ${advice}`);
+  }
+  return { ...next, replaced: there };
 }
 
-function outcomeOf(error: WriteError | undefined): WriteOutcome {
-  if (error === undefined) return 'done';
-  if (error instanceof ConnectionLossError) return 'changed';
-  if (error.index === 0 && error.cause instanceof NoNodeError) return 'gone';
-  if (isOvertaken(error)) return 'changed';
-  throw error;
+function placeOf({ instance: { address, port, sslPort } }: LeaseRecord): string {
+  return `${address}:${port ?? sslPort ?? ''}`;
 }

@@ -2,10 +2,15 @@ import { type CallOptions, type Client, ConnectionLossError, NoNodeError, ops, t
 import { NO_SESSION } from '@corral/primitives';
 import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
 import { InstanceExistsError } from '../errors.js';
-import { encodeInstance, objectIn, type PayloadStyle, type RegisteredInstance } from '../instance/curator-json.js';
+import {
+  encodeInstance,
+  isLeasedInstance,
+  objectIn,
+  type PayloadStyle,
+  type RegisteredInstance,
+} from '../instance/curator-json.js';
 import type { InstanceSpec } from '../instance/instance.js';
 import type { Layout } from '../layout.js';
-import { isLeasedInstance } from '../lease/replacement.js';
 import { mayGoOn } from './deregister.js';
 import { newInstance } from './new-instance.js';
 
