@@ -1,5 +1,5 @@
+import { Journal } from '@corral/api/internal';
 import { TestEnsemble } from '@corral/client/testing';
-import { Journal } from '@corral/recipes/internal';
 import { Client, credentials, status } from '@grpc/grpc-js';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Controller, Get } from '@nestjs/common';

@@ -1,7 +1,6 @@
-import { localAuthor } from '@corral/api/internal';
+import { EVENT_PATHS, Journal, localAuthor } from '@corral/api/internal';
 import type { Client, Zxid } from '@corral/client';
 import { formatZxid } from '@corral/primitives';
-import { EVENT_PATHS, Journal } from '@corral/recipes/internal';
 import {
   BackupDamagedError,
   BackupIncompleteError,

@@ -1,6 +1,6 @@
 /** What a survey finds out about an installation. The rules judge it, without any I/O. */
 import type { MemberProblem } from '@corral/net';
-import type { NameCollision } from '@corral/recipes/internal';
+import type { NameCollision } from '@corral/serving';
 import type { UnservedVersion } from '@corral/xds';
 
 /** How a port treats a caller without credentials. `rejected` means that the port asks for a certificate, a login or a token. */

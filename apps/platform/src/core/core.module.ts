@@ -1,6 +1,6 @@
+import { Journal } from '@corral/api/internal';
 import type { AuthInfo } from '@corral/client';
 import { socketTransport } from '@corral/client/internal';
-import { Journal } from '@corral/recipes/internal';
 import { HostClock } from '@corral/timing';
 import {
   type DynamicModule,

@@ -9,6 +9,16 @@ export * from './contract/config/scope.js';
 export * from './contract/coordination/coordination.js';
 export * from './contract/coordination/holdings.js';
 export * from './contract/coordination/jobs.js';
+export {
+  EVENT_KINDS,
+  type EventDraft,
+  type EventKind,
+  type EventSubject,
+  gapEvent,
+  isKindPattern,
+  isOfKind,
+  type TimelineEvent,
+} from './contract/events/event.js';
 export * from './contract/events/events.js';
 export * from './contract/failover/candidates.js';
 export * from './contract/failover/failover.js';
@@ -42,12 +52,49 @@ export * from './direct/failover.js';
 export { Evacuations } from './direct/fleet/evacuation/evacuations.js';
 export { guardedMayStop, mayStop, type MayStopOptions, type StopGuard } from './direct/fleet/stops/may-stop.js';
 export { hostOperations } from './direct/hosts.js';
+export { applyEvacuations, changeAvailability } from './direct/instances/change-availability.js';
+export {
+  changedFields,
+  changedRecord,
+  changeLease,
+  checkTtl,
+  decodeLeaseRecord,
+  encodeLeaseRecord,
+  indexOf,
+  isLeaseId,
+  leaseOf,
+  type LeaseRecord,
+  outcomeOf,
+  tryMulti,
+  type WriteError,
+  type WriteOutcome,
+} from './direct/instances/lease-record.js';
+export { removeRecord, writeRecord } from './direct/instances/write-record.js';
+export {
+  reportableCheck,
+  storeReport,
+  writeHostState,
+  writeResult,
+  writeSummary,
+} from './direct/instances/write-result.js';
 export * from './direct/names-below.js';
 export * from './direct/problems.js';
 export * from './direct/registry.js';
 export { rejectionsOf } from './direct/scope-lists.js';
 export * from './direct/sharding.js';
 export { canaryFinder, processFinder, setAsideFinder } from './direct/subscriber-processes.js';
+export { appendEvent } from './direct/timeline/append-event.js';
+export { EventLog, type EventQuery, STORM_EVENTS_MIN } from './direct/timeline/event-log.js';
+export { EVENT_PATHS, prepareEvents } from './direct/timeline/event-paths.js';
+export { Journal, type JournalAct, type JournalEntry } from './direct/timeline/journal.js';
+export {
+  decodeLogHead,
+  type LogHead,
+  newSegment,
+  packList,
+  segmentsOf,
+  unpackLists,
+} from './direct/timeline/log-format.js';
 export * from './in-batches.js';
 export { localAuthor } from './local-author.js';
 export { stuckInWords } from './release-wait/await-release.js';

@@ -1,2 +1,3 @@
+export { changeAvailability } from '@corral/api/internal';
 export * from './platforms.js';
 export * from './test-host.js';

@@ -30,3 +30,4 @@ export { ConsulPlatform, Ensemble as ConsulEnsemble } from './platform.js';
 
 /** Loads the server of Consul's API, and with it NestJS. */
 export const loadConsulApi = (): Promise<typeof api> => import('./providers.js');
+export { consulExtrasOf, consulStatusOf } from './consul-fields.js';

@@ -14,11 +14,6 @@ export {
   tokenOf,
 } from './contenders/read-contenders.js';
 export { leadEachTerm } from './election/election.js';
-export { appendEvent, eventWrite } from './events/append-event.js';
-export { EventLog, type EventPage, type EventQuery, STORM_EVENTS_MIN } from './events/event-log.js';
-export { EVENT_PATHS, prepareEvents } from './events/event-paths.js';
-export * from './events/event.js';
-export * from './events/log-format.js';
 export { clockedSignal, DerivedGrant } from './grant/derived-grant.js';
 export { thenRelease } from './grant/grant.js';
 export { HeldGrant } from './grant/held-grant.js';
@@ -27,7 +22,6 @@ export { deleteIdleTree } from './idle-tree.js';
 export * from './jobs/job-runs.js';
 export * from './jobs/job-turn.js';
 export { FileCopy, LocalCopy } from './local-copy.js';
-export * from './names/name-collisions.js';
 export * from './names/name-users.js';
 export { useName } from './names/name-users.js';
 export { isFit, OVERDUE_AFTER_MS, type ProcessCondition, Settling, whyUnfit } from './process/process-condition.js';
@@ -42,11 +36,9 @@ export {
   ownHostName,
   PROCESS_REFERENCE_OPTIONS,
   type ProcessIdentity,
-  type ProcessPlace,
 } from './process/process-identity.js';
 export { Reach, withConfigScope } from './process/reach.js';
 export { addressTowards } from './process/route-address.js';
-export { Journal, type JournalAct, type JournalEntry } from './shared-value/journal.js';
 export { derived32, hash32, hash64, unitOf } from './text-hash.js';
 export { BatchedReads } from './tree-cache/batched-reads.js';
 export { StaleCaches } from './tree-cache/stale-caches.js';

@@ -3,7 +3,7 @@
 export { CHECK_USER_AGENT } from '@corral/probes';
 export { Reach } from '@corral/recipes/internal';
 export { type PresentCaller, readPresent } from './callers/announcements.js';
-export { type CallerAnswer, type CallerEvidence, type CallerRow, NO_ANSWER } from './callers/answers.js';
+export { type CallerAnswer, type CallerRow, NO_ANSWER } from './callers/answers.js';
 export { awaitDrain } from './callers/await-drain.js';
 export { sumEdges } from './callers/caller-surveys.js';
 export { checkCaller } from './callers/check-caller.js';
@@ -29,38 +29,42 @@ export {
 } from './callers/usage.js';
 export { checkLocalCopy, checkPoolOptions } from './check-options.js';
 export { whole as checkWholeField, whole } from './check-value.js';
-export { CheckLeases } from './checks/check-leases.js';
-export { CheckReports } from './checks/check-reports.js';
 export {
   allChecks,
   hasChecks,
+  isSameResult,
   isSignOfLife,
   lapsedResult,
   periodMsOf,
   PROBE_DEFAULTS,
+  reportedResult,
   RESULT_AGE_MS_MAX,
   resultNamed,
   resultOf,
   type StoredResult,
   timesItself,
   type TtlCheck,
+  ttlCheckOf,
   ttlOf,
+  worstOf,
 } from './checks/check-results.js';
-export { storeReport, writeHostState, writeResult, writeSummary } from './checks/write-result.js';
 export {
   AGENT_RECORD,
   CONSUL_PREFIX,
+  copiedChecksOf,
   hasHostAnswered,
   hasPortAccepted,
   hasWatchedHost,
   type HealthRecord,
   healthRecordIn,
   healthWithoutCopies,
+  hostProblemOf,
+  resultsOf,
   storedResults,
   subjectOf,
+  UNREACHABLE,
   withRecord,
 } from './health/health-record.js';
-export { type HostOutcome, hostPortOf, HostProbes, isRefusal } from './health/host-probes.js';
 export {
   CheckDeniedError,
   networkProbes,
@@ -70,13 +74,18 @@ export {
   type ProbeTarget,
   withProbeDeadline,
 } from './health/probe.js';
-export { availabilityIn, processOf } from './instance/availability-record.js';
+export {
+  availabilityIn,
+  type AvailabilityRecord,
+  changedAvailability,
+  changeFor,
+  processOf,
+} from './instance/availability-record.js';
 export {
   ADDRESS_RULE,
   CHECK_METHODS,
   checkGrace,
   checkHeaders,
-  checkInstanceId,
   checkInstanceSpec,
   checkServiceName,
   HIDDEN_HEADER,
@@ -86,48 +95,31 @@ export {
   TAG_RULE,
 } from './instance/check-instance.js';
 export {
-  CONSUL_EXTRAS,
-  type ConsulExtras,
-  consulExtrasOf,
-  consulMetaOf,
-  type ConsulStatus,
-  consulStatus,
-  consulStatusOf,
-  consulTagsOf,
-  consulWeightOf,
-  defaultTaggedAddresses,
-  escapeConsulId,
-  extrasMetadata,
-  fromConsulLabels,
-  isInMaintenance,
-  ownTaggedAddresses,
-  type TaggedAddress,
-  type TaggedAddresses,
-} from './instance/consul-fields.js';
-export { decodeInstance, isLeasedInstance, leaseIdIn, type RegisteredInstance } from './instance/curator-json.js';
+  decodeInstance,
+  encodeInstance,
+  instanceFrom,
+  isLeasedInstance,
+  leaseIdIn,
+  objectIn,
+  type RegisteredInstance,
+  withHealth,
+} from './instance/curator-json.js';
 export { takesWork } from './instance/instance.js';
 export { limits } from './instance/limits.js';
 export { isHttpsPort, isPortName, namedPort, PORT_NAME_RULE, portFor } from './instance/named-ports.js';
-export { isOfferedAt } from './instance/offered.js';
-export type { OperatorChange } from './instance/operator-change.js';
-export { hasSingleStatus, type Override, ownStatusOf, withOverride } from './instance/override.js';
+export { applyOperatorChange, type OperatorChange } from './instance/operator-change.js';
+export {
+  hasSingleStatus,
+  type Override,
+  ownStatusOf,
+  type Statuses,
+  statusUnder,
+  withOverride,
+  withStatuses,
+} from './instance/override.js';
 export { hostIn, LOCAL_NAMES, type Located, Place } from './instance/place.js';
 export { inRegion, preferRegion, regionOf } from './instance/region.js';
-export { Layout } from './layout.js';
-export { applyEvacuations, changeAvailability } from './lease/change-availability.js';
-export { isOfAnother, LeaseOwners, type TokenNames } from './lease/lease-owners.js';
-export {
-  changedFields,
-  changedRecord,
-  checkTtl,
-  decodeLeaseRecord,
-  encodeLeaseRecord,
-  isLeaseId,
-  leaseOf,
-  type LeaseRecord,
-  type WriteOutcome,
-} from './lease/lease-record.js';
-export { InstanceWrites } from './lease/lease-writes.js';
+export { Layout, type RecordKey } from './layout.js';
 export { InstanceCopies } from './local-copy/instance-copies.js';
 export {
   checkInstanceFields,
@@ -135,8 +127,6 @@ export {
   FOREIGN_INSTANCE_FIELDS,
   REGISTRY_OPTIONS,
 } from './option-names.js';
-export { listPlatforms } from './platform/platform-list.js';
-export { removeRecord, writeRecord } from './platform/write-record.js';
 export { attemptHttp, CONNECT_MS_MAX, MISDIRECTED } from './pool/attempt-http.js';
 export { type InstanceSource, ViewPool } from './pool/instance-pool.js';
 export { SharedPools } from './pool/shared-pools.js';
@@ -150,7 +140,13 @@ export {
 } from './pool/try-instances.js';
 export { type DrainDependencies, drainRegistration, withOwnStatus } from './registration/drain-registration.js';
 export { drainedPlaceIn, isEvacuated } from './registration/evacuated.js';
-export { newInstance } from './registration/new-instance.js';
-export { endOverride, readAvailability, removeAvailability } from './registration/stored-availability.js';
+export { newInstance, specOf } from './registration/new-instance.js';
+export { rejectIfStatic } from './registration/static-instances.js';
+export {
+  endOverride,
+  readAvailability,
+  removeAvailability,
+  updateAvailability,
+} from './registration/stored-availability.js';
 export { decodeVanishedRecord, encodeVanishedRecord, verdictOf } from './self-preservation/vanished-record.js';
 export { readServices } from './watch/watch-services.js';

@@ -2,10 +2,10 @@
 import { DAMAGES, damageZnode, listedZnodes, znodesFrom } from '@corral/client/testing';
 import { type Actor, collect, RegistryStage } from '@corral/registry/testing';
 import { HealthChecker, LeaseKeeper, VanishedInstanceProber } from '@corral/serving';
+import { changeAvailability } from '@corral/serving/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { LeaseNotFoundError } from './errors.js';
-import { changeAvailability } from './lease/change-availability.js';
 
 const LISTED = listedZnodes(readFileSync(new URL('../README.md', import.meta.url), 'utf8'), 'Registry znodes');
 const TTL_MS = 600_000;

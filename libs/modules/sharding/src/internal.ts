@@ -5,7 +5,7 @@ export { GroupInUseError } from './group/errors.js';
 export { differingOptions, growthTo } from './group/shard-group.js';
 export { isSameKeys, keysIn } from './keys/shard-keys.js';
 export { shardCountOf, shardsOf } from './keys/shards-of.js';
-export { LeasedWorkers, type WorkerReport } from './leased/leased-workers.js';
+export { LeasedWorkers } from './leased/leased-workers.js';
 export { FormerOwners } from './map/shard-map.js';
 export { checkAmount } from './model/check-values.js';
 export { staysInGroup } from './model/worker.js';

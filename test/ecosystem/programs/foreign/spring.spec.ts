@@ -1,9 +1,9 @@
 /** Spring Boot with Spring Cloud Zookeeper, and our modules: it reads what is published here, and each sees what the other registers. */
+import { changeAvailability } from '@corral/api/internal';
 import { Client } from '@corral/client';
 import { SpringView } from '@corral/importers';
 import { ConfigStore } from '@corral/live-config';
 import { Registry } from '@corral/registry';
-import { changeAvailability } from '@corral/registry/internal';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { describeWith, needsCorral } from '../../../harness/requirements.js';
 import { ControlledServer } from './support/controlled-server.js';

@@ -1,9 +1,9 @@
 /** What applications see after a restore: tokens, release numbers, queues and leases. */
+import { EventLog } from '@corral/api/internal';
 import { Client } from '@corral/client';
 import { publish, subscribe } from '@corral/live-config';
 import { GrantLeases } from '@corral/presence';
 import { Mutex, Queue } from '@corral/recipes';
-import { EventLog } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { LeaseKeeper } from '@corral/serving';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';

@@ -1,7 +1,7 @@
 /** The timeline through two platforms. The simulation covers order and uniqueness under faults. */
 import { directApi, type EventPage, type LeaseView, type TimelineEvent } from '@corral/api';
+import { appendEvent, EVENT_PATHS } from '@corral/api/internal';
 import { silentLogger } from '@corral/primitives';
-import { appendEvent, EVENT_PATHS } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { describe, expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';

@@ -1,9 +1,9 @@
 import { type Api, directApi, type EventKind } from '@corral/api';
+import { appendEvent } from '@corral/api/internal';
 import type { Client } from '@corral/client';
 import type { TestHost } from '@corral/client/testing';
 import { FailoverGroup } from '@corral/failover';
 import { silentLogger } from '@corral/primitives';
-import { appendEvent } from '@corral/recipes/internal';
 import { type Registration, Registry } from '@corral/registry';
 import { ShardGroup, ShardWorker } from '@corral/sharding';
 import type { Dice } from '../world/dice.js';

@@ -1,5 +1,5 @@
 import type { TimelineEvent } from '@corral/api';
-import { EventLog } from '@corral/recipes/internal';
+import { EventLog } from '@corral/api/internal';
 import { ADMIN } from '../world/plan.js';
 import type { World } from '../world/world.js';
 import type { Servers } from './servers.js';

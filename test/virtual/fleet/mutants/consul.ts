@@ -1,5 +1,5 @@
 /** Each mutant takes one rule out of the product. */
-import { HostProbes } from '@corral/registry/internal';
+import { HostProbes } from '@corral/serving';
 import { type Mutant, replacing } from './mutant.js';
 
 export const consulMutants: readonly Mutant[] = [

@@ -1,7 +1,7 @@
 import { ConnectionLossError } from '@corral/client';
 import { readBackupRecord } from '@corral/platform/internal';
 import { Registry } from '@corral/registry';
-import { listPlatforms } from '@corral/registry/internal';
+import { listPlatforms } from '@corral/serving';
 import { existsSync } from 'node:fs';
 import { get, type RequestOptions } from 'node:https';
 import { json } from 'node:stream/consumers';

@@ -1,6 +1,6 @@
 import type { Client } from '@corral/client';
 import { Registry } from '@corral/registry';
-import { listPlatforms } from '@corral/registry/internal';
+import { listPlatforms } from '@corral/serving';
 import { tableOf } from '../../print-lines.js';
 
 export interface PlatformRow {

@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError } from '@commander-js/extra-typings';
-import { localAuthor } from '@corral/api/internal';
+import { Journal, localAuthor } from '@corral/api/internal';
 import {
   CallTimeoutError,
   type Client,
@@ -10,7 +10,6 @@ import {
 import { endSession, readSessions } from '@corral/client/internal';
 import { sendFourLetterWord } from '@corral/net';
 import { formatSessionId, NO_SESSION, type SessionId, sessionIdOf } from '@corral/primitives';
-import { Journal } from '@corral/recipes/internal';
 import type { SessionReport } from '@corral/wire';
 import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { CommandFailedError } from '../../command.js';

@@ -8,7 +8,7 @@ import { loadTlsFiles, loadTrustedCertificates } from '@corral/net';
 import type { PlatformConfig } from '@corral/platform';
 import { loadPlatformConfiguration } from '@corral/platform/internal';
 import { decodeText, silentLogger } from '@corral/primitives';
-import { readNameCollisions } from '@corral/recipes/internal';
+import { readNameCollisions } from '@corral/serving';
 import { loadUnservedVersions } from '@corral/xds';
 import { existsSync, readFileSync } from 'node:fs';
 import { extname } from 'node:path';

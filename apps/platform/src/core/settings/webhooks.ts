@@ -1,7 +1,7 @@
 /** The group `platform.webhooks` of a corral.yaml. */
+import { EVENT_KINDS, isKindPattern } from '@corral/api/internal';
 import { NAME_PATTERN } from '@corral/live-config/internal';
 import { decodeText, systemCodeIn } from '@corral/primitives';
-import { EVENT_KINDS, isKindPattern } from '@corral/recipes/internal';
 import { readFileSync } from 'node:fs';
 import type { EntryProblem } from './setting.js';
 

@@ -3,11 +3,11 @@ import {
   type ConfigOperations,
   configOperations,
   type DeclaredOperation,
+  Journal,
   theNamespace,
 } from '@corral/api/internal';
 import { ConfigStore } from '@corral/live-config';
 import { choicesUnder } from '@corral/live-config/internal';
-import { Journal } from '@corral/recipes/internal';
 import { authorize, mayDo, readable } from '@corral/serving';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -1,5 +1,5 @@
-import { EVENTS } from '@corral/api/internal';
-import { EventLog, ownHostName } from '@corral/recipes/internal';
+import { EventLog, EVENTS } from '@corral/api/internal';
+import { ownHostName } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
 import { Module } from '@nestjs/common';
 import type { Logger } from 'pino';
@@ -12,8 +12,8 @@ import type { PlatformConfig } from '../../core/settings/load-platform-configura
 import { apiControllers } from '../../transport/api-controller.js';
 import { EnsembleSurvey } from '../admin/members/ensemble-survey.js';
 import { MembersModule } from '../admin/members/members.module.js';
-import { RegistryModule } from '../registry/registry.module.js';
 import { BackgroundTasks } from '../background/background-tasks.js';
+import { RegistryModule } from '../registry/registry.module.js';
 import { EventsService } from './events.service.js';
 import { createRecorder } from './recorder/create-recorder.js';
 import { TimelineSignals } from './timeline-signals.js';

@@ -1,6 +1,5 @@
 import type { EventSubject, TimelineEvent } from '@corral/api';
-import { type EventOperations, EVENTS, type Subject, theNamespace } from '@corral/api/internal';
-import { EventLog } from '@corral/recipes/internal';
+import { EventLog, type EventOperations, EVENTS, type Subject, theNamespace } from '@corral/api/internal';
 import { type Caller, mayDo } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -4,9 +4,9 @@ import {
   type FailoverGroupOperations,
   type FailoverOperations,
   failoverOperations,
+  Journal,
   theFailoverGroup,
 } from '@corral/api/internal';
-import { Journal } from '@corral/recipes/internal';
 import { readable } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

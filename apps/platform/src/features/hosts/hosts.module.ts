@@ -1,5 +1,4 @@
-import { Evacuations, HOSTS } from '@corral/api/internal';
-import { Journal } from '@corral/recipes/internal';
+import { Evacuations, HOSTS, Journal } from '@corral/api/internal';
 import { Registry } from '@corral/registry';
 import { Module } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

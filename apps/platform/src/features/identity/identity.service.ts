@@ -6,6 +6,8 @@ import {
   FlagField,
   INSTANCE_NAME,
   invalidField,
+  Journal,
+  type JournalAct,
   type Nothing,
   type Operation,
   type ServiceRef,
@@ -19,7 +21,6 @@ import {
   type IssuedCertificate,
   type TrustBundle,
 } from '@corral/identity';
-import { Journal, type JournalAct } from '@corral/recipes/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -1,6 +1,5 @@
 import { type GoneInstance, type HeartbeatsReport, type LeaseView, ProblemError } from '@corral/api';
-import { type LeaseOperations, LEASES, type RegisterDto, type UpdateInstanceDto } from '@corral/api/internal';
-import { Journal } from '@corral/recipes/internal';
+import { Journal, type LeaseOperations, LEASES, type RegisterDto, type UpdateInstanceDto } from '@corral/api/internal';
 import { type Lease, LeaseNotFoundError, Registry, type ServiceInstance } from '@corral/registry';
 import { hasChecks } from '@corral/registry/internal';
 import { type GrantOptions, LeaseKeeper, ownerOf, type RegistrationRef } from '@corral/serving';

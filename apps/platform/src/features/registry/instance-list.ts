@@ -1,6 +1,6 @@
 import type { InstanceList } from '@corral/api';
 import { type InstanceFilter as LibraryFilter, matchesFilter, type ServiceInstance } from '@corral/registry';
-import { isOfferedAt } from '@corral/registry/internal';
+import { isOfferedAt } from '@corral/serving';
 import type { FeedEvent } from '../../core/feeds/feed.js';
 import type { ServiceState } from './registry-feeds.js';
 

@@ -1,8 +1,7 @@
 import { INSTANCES, LEASES, REGISTRY, TRAFFIC } from '@corral/api/internal';
 import { ownHostName } from '@corral/recipes/internal';
 import { Registry } from '@corral/registry';
-import { CheckReports } from '@corral/registry/internal';
-import { LeaseKeeper } from '@corral/serving';
+import { CheckReports, LeaseKeeper } from '@corral/serving';
 import { Inject, Module, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';

@@ -1,16 +1,16 @@
 import { type ServiceList, unlessMissing } from '@corral/api';
 import {
   countsOf,
+  Journal,
   REGISTRY,
   type RegistryOperations,
   registryOperations,
   reportingInstance,
   theService,
 } from '@corral/api/internal';
-import { Journal } from '@corral/recipes/internal';
 import { type CallGraph, Registry } from '@corral/registry';
-import { CheckReports, readServices } from '@corral/registry/internal';
-import { readable } from '@corral/serving';
+import { readServices } from '@corral/registry/internal';
+import { CheckReports, readable } from '@corral/serving';
 import { unlessAborted } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -1,9 +1,8 @@
 /** Runs in a worker thread: the operations and controllers of large groups. */
 import type { ProblemKind } from '@corral/api';
-import { type ProblemExtras, shardingOperations } from '@corral/api/internal';
+import { type JournalAct, type ProblemExtras, shardingOperations } from '@corral/api/internal';
 import { Client, type ClientOptions, isConnected, SessionExpiredError } from '@corral/client';
 import type { Logger } from '@corral/primitives';
-import type { JournalAct } from '@corral/recipes/internal';
 import { ShardController } from '@corral/sharding';
 import type { ConnectionOptions } from 'node:tls';
 import { parentPort, workerData } from 'node:worker_threads';

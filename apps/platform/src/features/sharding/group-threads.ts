@@ -1,6 +1,5 @@
 import { ProblemError } from '@corral/api';
-import type { CreateGroupDto } from '@corral/api/internal';
-import { Journal } from '@corral/recipes/internal';
+import { type CreateGroupDto, Journal } from '@corral/api/internal';
 import type { GroupDefinition } from '@corral/sharding';
 import { shardCountOf } from '@corral/sharding/internal';
 import { onAbort } from '@corral/timing';

@@ -1,12 +1,12 @@
 import {
   type Implementation,
+  Journal,
   type ShardGroupRef,
   SHARDING,
   type ShardingOperations,
   shardingOperations,
   theShardGroup,
 } from '@corral/api/internal';
-import { Journal } from '@corral/recipes/internal';
 import { actorOf, ANONYMOUS, readable } from '@corral/serving';
 import { decodeDefinition, Layout } from '@corral/sharding/internal';
 import { Injectable } from '@nestjs/common';

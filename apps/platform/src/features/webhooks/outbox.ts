@@ -1,6 +1,6 @@
+import { type EventLog, type EventQuery, isOfKind } from '@corral/api/internal';
 import { type Client, type Fence, type MultiOperation, ops } from '@corral/client';
 import { decodeRecord, encodeRecord, newerRecordError } from '@corral/primitives';
-import { type EventLog, type EventQuery, isOfKind } from '@corral/recipes/internal';
 import { createHash } from 'node:crypto';
 import type { EventSource, SourceEvent } from './event-sources.js';
 

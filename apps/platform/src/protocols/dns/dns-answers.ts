@@ -1,6 +1,7 @@
+import { consulStatusOf } from '@corral/consul';
 import type { Registry, ServiceInstance } from '@corral/registry';
-import { consulStatusOf, type DnsFilter, isOfferedAt } from '@corral/registry/internal';
-import { type Endpoint, endpointsOf } from '@corral/serving';
+import type { DnsFilter } from '@corral/registry/internal';
+import { type Endpoint, endpointsOf, isOfferedAt } from '@corral/serving';
 import { keepTrying, type RetryPolicy } from '@corral/timing';
 import type { Answer, Question } from 'dns-packet';
 import { isIP } from 'node:net';

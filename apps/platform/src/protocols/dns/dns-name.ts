@@ -1,5 +1,6 @@
+import { consulExtrasOf } from '@corral/consul';
 import type { ServiceInstance } from '@corral/registry';
-import { consulExtrasOf, type DnsFilter } from '@corral/registry/internal';
+import type { DnsFilter } from '@corral/registry/internal';
 import { onceForEach } from '@corral/serving';
 import { isIP } from 'node:net';
 

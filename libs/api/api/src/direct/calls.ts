@@ -1,6 +1,5 @@
 import { type Client, isConnected } from '@corral/client';
 import { withinTimeout } from '@corral/client/internal';
-import type { Journal } from '@corral/recipes/internal';
 import {
   type CallOptions,
   checkRequest,
@@ -12,6 +11,7 @@ import {
   type WatchOptions,
 } from '../contract/operation.js';
 import { ensembleProblem, type ProblemMapper } from './problems.js';
+import type { Journal } from './timeline/journal.js';
 
 /** The person or program on whose behalf an operation runs. */
 export interface Actor {

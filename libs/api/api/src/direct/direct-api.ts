@@ -2,7 +2,6 @@ import type { Client } from '@corral/client';
 import { logWarnings } from '@corral/client/internal';
 import type { KeyRing } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
-import { Journal } from '@corral/recipes/internal';
 import type { Registry, RegistryOptions } from '@corral/registry';
 import type { Api } from '../contract/api.js';
 import type { ConfigApi } from '../contract/config/config.js';
@@ -10,6 +9,7 @@ import { lazyFeature } from '../lazy-feature.js';
 import { localAuthor } from '../local-author.js';
 import { OpenHandles } from '../open-handles.js';
 import type { Actor } from './calls.js';
+import { Journal } from './timeline/journal.js';
 
 export interface DirectOptions extends Pick<RegistryOptions, 'onBadInstance' | 'region'> {
   /** The author that the journal and histories record. Default: `user@host`. */

@@ -1,7 +1,7 @@
 import type { Client } from '@corral/client';
-import { EventLog } from '@corral/recipes/internal';
 import { EVENTS, type EventsApi } from '../contract/events/events.js';
 import { type Actor, DirectCalls } from './calls.js';
+import { EventLog } from './timeline/event-log.js';
 
 export function directEvents(client: Client, actor: Actor): EventsApi {
   const log = new EventLog(client);

@@ -10,7 +10,7 @@ import {
   type RegistryOptions,
   type ServiceInstance,
 } from '@corral/registry';
-import { changeAvailability, type LocalCaller, PLAIN_WATCH, storeReport, takesWork } from '@corral/registry/internal';
+import { type LocalCaller, PLAIN_WATCH, takesWork } from '@corral/registry/internal';
 import { unlessAborted } from '@corral/timing';
 import { validateInput } from '../contract/input/validate-input.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
@@ -27,6 +27,8 @@ import type { ServiceCounts } from '../contract/registry/responses.js';
 import { inBatches } from '../in-batches.js';
 import { answerTraffic } from '../traffic/answer-traffic.js';
 import { type Actor, type DirectCall, DirectCalls, type DirectParts, type Implementation } from './calls.js';
+import { changeAvailability } from './instances/change-availability.js';
+import { storeReport } from './instances/write-result.js';
 
 export const openRegistry = (client: Client, options: RegistryOptions): Registry => new Registry(client, options);
 

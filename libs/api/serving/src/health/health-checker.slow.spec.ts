@@ -1,8 +1,9 @@
 import { isServing } from '@corral/probes';
 import { RegistryClosedError } from '@corral/registry';
-import { listPlatforms, type ProbeTarget } from '@corral/registry/internal';
+import type { ProbeTarget } from '@corral/registry/internal';
 import { RegistryStage } from '@corral/registry/testing';
 import { describe, expect, it } from '@jest/globals';
+import { listPlatforms } from '../platform-list.js';
 import { HealthChecker, type HealthCheckerOptions } from './health-checker.js';
 
 /** A network in which instances answer or not, as the test says. */

@@ -1,24 +1,24 @@
+import { removeRecord } from '@corral/api/internal';
 import { type Client, isConnected, type Timers } from '@corral/client';
 import { WorkingTime } from '@corral/presence';
 import { type Logger, messageOf } from '@corral/primitives';
 import type { HealthCheckSpec, Registry, ServiceChange, ServiceInstance, ServiceView } from '@corral/registry';
 import {
   CheckDeniedError,
-  CheckLeases,
   hasChecks,
   hasHostAnswered,
   hasWatchedHost,
-  HostProbes,
   limits,
   networkProbes,
   PROBE_DEFAULTS,
   type Probes,
-  removeRecord,
   RESULT_AGE_MS_MAX,
   whole,
   withProbeDeadline,
 } from '@corral/registry/internal';
 import { AllServices } from '../leases/all-services.js';
+import { CheckLeases } from './check-leases.js';
+import { HostProbes } from './host-probes.js';
 import { type Finding, InstanceChecks, type InstanceChecksParts, type ProbeCall } from './instance-checks.js';
 import { placesOf } from './reused-addresses.js';
 import { Witnesses } from './witnesses.js';

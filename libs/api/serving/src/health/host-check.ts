@@ -4,12 +4,12 @@ import {
   hasHostAnswered,
   hasPortAccepted,
   type HealthRecord,
-  type HostOutcome,
   isSignOfLife,
   periodMsOf,
   resultNamed,
   storedResults,
 } from '@corral/registry/internal';
+import type { HostOutcome } from './host-probes.js';
 
 export const HOST_INTERVAL_MS = 10_000;
 const RETRY_MS = 1000;

@@ -1,14 +1,13 @@
+import { writeHostState, writeResult, writeSummary } from '@corral/api/internal';
 import type { Client, Timers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import { type HealthState, stepHealth } from '@corral/probes';
 import type { HealthCheckSpec, NamedCheckSpec, Registry, ServiceInstance, ServiceView } from '@corral/registry';
 import {
   allChecks,
-  type CheckLeases,
   hasHostAnswered,
   hasPortAccepted,
   hasWatchedHost,
-  type HostProbes,
   isSignOfLife,
   lapsedResult,
   ownStatusOf,
@@ -22,11 +21,10 @@ import {
   timesItself,
   type TtlCheck,
   ttlOf,
-  writeHostState,
-  writeResult,
-  writeSummary,
 } from '@corral/registry/internal';
+import type { CheckLeases } from './check-leases.js';
 import { HOST_INTERVAL_MS, HostCheck, SILENCES_MAX } from './host-check.js';
+import type { HostProbes } from './host-probes.js';
 import type { Witnesses } from './witnesses.js';
 
 /** What one probe has found. */

@@ -1,3 +1,4 @@
+import { removeRecord, writeRecord } from '@corral/api/internal';
 import type { Client, Timers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import type { HealthCheckSpec, Registry, ServiceInstance, ServiceView } from '@corral/registry';
@@ -9,10 +10,8 @@ import {
   networkProbes,
   type Probes,
   readAvailability,
-  removeRecord,
   verdictOf,
   whole,
-  writeRecord,
 } from '@corral/registry/internal';
 import { withDeadline } from '@corral/timing';
 import { AllServices } from '../leases/all-services.js';

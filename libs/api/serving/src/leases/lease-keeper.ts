@@ -1,3 +1,13 @@
+import {
+  applyEvacuations,
+  changedFields,
+  changedRecord,
+  checkTtl,
+  encodeLeaseRecord,
+  leaseOf,
+  type LeaseRecord,
+  type WriteOutcome,
+} from '@corral/api/internal';
 import type { Client, Timers } from '@corral/client';
 import type { Logger } from '@corral/primitives';
 import {
@@ -9,29 +19,19 @@ import {
   RegistryClosedError,
 } from '@corral/registry';
 import {
-  applyEvacuations,
-  changedFields,
-  changedRecord,
   checkGrace,
-  checkTtl,
-  encodeLeaseRecord,
   endOverride,
   hasSingleStatus,
-  InstanceWrites,
   isEvacuated,
-  isOfAnother,
-  leaseOf,
-  LeaseOwners,
-  type LeaseRecord,
   newInstance,
   type Override,
   readAvailability,
   type RegisteredInstance,
-  type TokenNames,
   withOverride,
-  type WriteOutcome,
 } from '@corral/registry/internal';
 import { Availabilities } from './availabilities.js';
+import { InstanceWrites } from './instance-writes.js';
+import { isOfAnother, LeaseOwners, type TokenNames } from './lease-owners.js';
 import { type StoredLease, TRIES_MAX } from './lease-records.js';
 import { LeaseUpkeep, type UpkeepParts } from './lease-upkeep.js';
 import type { LeasedInstance, RegistrationRef } from './listed-leases.js';

@@ -1,13 +1,9 @@
+import { decodeLeaseRecord, isLeaseId, type LeaseRecord } from '@corral/api/internal';
 import type { Client, Timers } from '@corral/client';
 import { type Logger, NO_SESSION } from '@corral/primitives';
 import type { Registry } from '@corral/registry';
-import {
-  decodeLeaseRecord,
-  type InstanceWrites,
-  isLeaseId,
-  leaseIdIn,
-  type LeaseRecord,
-} from '@corral/registry/internal';
+import { leaseIdIn } from '@corral/registry/internal';
+import type { InstanceWrites } from './instance-writes.js';
 import type { ListedLeases, RegistrationRef } from './listed-leases.js';
 
 /** Each further try requires another platform to have written the record in between. */

@@ -3,7 +3,8 @@ import { noneIfMissing } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
 import { largeFleet, type LeaseSearch, Presence, REVOKED_GRACE_MS } from '@corral/presence';
 import { type Logger, NO_SESSION, Queue } from '@corral/primitives';
-import { type LeaseOwners, limits } from '@corral/registry/internal';
+import { limits } from '@corral/registry/internal';
+import type { LeaseOwners } from './lease-owners.js';
 import { type LeaseParts, LeaseRecords, TRIES_MAX } from './lease-records.js';
 import { ListedLeases } from './listed-leases.js';
 

@@ -1,10 +1,11 @@
 import { ProblemError, unlessMissing } from '@corral/api';
-import { invalidField, theService } from '@corral/api/internal';
+import { invalidField, theService, writeResult } from '@corral/api/internal';
 import { type CheckReport, Registry, type ServiceInstance } from '@corral/registry';
-import { CheckReports, escapeConsulId, limits, subjectOf, writeResult } from '@corral/registry/internal';
-import { ownerOf } from '@corral/serving';
+import { limits, subjectOf } from '@corral/registry/internal';
+import { CheckReports, ownerOf } from '@corral/serving';
 import { Inject, Injectable } from '@nestjs/common';
 import { Catalog } from '../catalog/catalog.js';
+import { escapeConsulId } from '../consul-fields.js';
 import { NotServedError } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
 import { ConsulPlatform, Ensemble } from '../platform.js';

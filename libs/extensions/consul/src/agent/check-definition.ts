@@ -2,7 +2,8 @@
 import { invalidField } from '@corral/api/internal';
 import { isLoopback } from '@corral/primitives';
 import type { CheckReport, HealthCheckSpec, NamedCheckSpec } from '@corral/registry';
-import { CHECK_METHODS, checkHeaders, escapeConsulId, limits } from '@corral/registry/internal';
+import { CHECK_METHODS, checkHeaders, limits } from '@corral/registry/internal';
+import { escapeConsulId } from '../consul-fields.js';
 import type { AgentCheck } from './agent-record.js';
 import type { Fields } from './fields.js';
 import type { IgnoredFields } from './ignored-fields.js';

@@ -1,10 +1,11 @@
 import { Registry, type ServiceInstance } from '@corral/registry';
-import { allChecks, consulStatus, escapeConsulId, isSignOfLife, periodMsOf } from '@corral/registry/internal';
+import { allChecks, isSignOfLife, periodMsOf } from '@corral/registry/internal';
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 import { Catalog } from '../catalog/catalog.js';
+import { consulStatus, escapeConsulId } from '../consul-fields.js';
+import { ConsulPlatform, Ensemble } from '../platform.js';
 import type { AgentService } from './agent-index.js';
 import { HostEvidence } from './host-evidence.js';
-import { ConsulPlatform, Ensemble } from '../platform.js';
 
 const SWEEP_MS = 5_000;
 /** The minimum of `DeregisterCriticalServiceAfter`, as in Consul. */

@@ -1,4 +1,5 @@
-import { hasChecks, hostPortOf, isRefusal, isSignOfLife } from '@corral/registry/internal';
+import { hasChecks, isSignOfLife } from '@corral/registry/internal';
+import { hostPortOf, isRefusal } from '@corral/serving';
 import { HostClock, withDeadline } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { Catalog } from '../catalog/catalog.js';

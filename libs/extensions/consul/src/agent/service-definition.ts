@@ -1,18 +1,15 @@
 /** These pure functions convert Consul's definition of a service to a static instance, and back. */
 import { invalidField } from '@corral/api/internal';
 import type { InstanceSpec } from '@corral/registry';
+import { AGENT_RECORD, checkInstanceSpec, CONSUL_PREFIX, limits } from '@corral/registry/internal';
 import {
-  AGENT_RECORD,
-  checkInstanceSpec,
   CONSUL_EXTRAS,
-  CONSUL_PREFIX,
   type ConsulExtras,
   escapeConsulId,
   extrasMetadata,
   fromConsulLabels,
-  limits,
   ownTaggedAddresses,
-} from '@corral/registry/internal';
+} from '../consul-fields.js';
 import { NotServedError } from '../http/answer.js';
 import type { AgentService } from './agent-index.js';
 import type { AgentRecord } from './agent-record.js';

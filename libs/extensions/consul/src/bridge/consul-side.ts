@@ -1,5 +1,4 @@
 import type { Logger } from '@corral/primitives';
-import { type ConsulStatus, escapeConsulId, ownTaggedAddresses, type TaggedAddresses } from '@corral/registry/internal';
 import type { HostClock } from '@corral/timing';
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
@@ -7,6 +6,7 @@ import { type IncomingHttpHeaders, type IncomingMessage, request as httpRequest 
 import { request as httpsRequest } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { type ConsulStatus, escapeConsulId, ownTaggedAddresses, type TaggedAddresses } from '../consul-fields.js';
 import { BRIDGE_MARK, type BridgeSettings, type Original, type Side, type Write } from './mirror.js';
 
 /** This metadata entry holds a digest of the original. It shows whether a copy is current, even one from an earlier run. */

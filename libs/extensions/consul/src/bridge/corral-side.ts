@@ -1,6 +1,8 @@
 import type { Registration, RegistryApi } from '@corral/api';
 import { applyUpdate } from '@corral/api/internal';
 import type { ServiceInstance } from '@corral/registry';
+import { isServiceName } from '@corral/registry/internal';
+import type { HostClock } from '@corral/timing';
 import {
   consulExtrasOf,
   consulMetaOf,
@@ -9,9 +11,7 @@ import {
   consulWeightOf,
   extrasMetadata,
   fromConsulLabels,
-  isServiceName,
-} from '@corral/registry/internal';
-import type { HostClock } from '@corral/timing';
+} from '../consul-fields.js';
 import { BRIDGE_MARK, type BridgeSettings, type Original, type Side, type Write } from './mirror.js';
 
 const CALL = { timeoutMs: 10_000 };

@@ -1,6 +1,6 @@
 import type { Logger } from '@corral/primitives';
-import type { ConsulExtras, ConsulStatus } from '@corral/registry/internal';
 import type { HostClock } from '@corral/timing';
+import type { ConsulExtras, ConsulStatus } from '../consul-fields.js';
 
 /** The metadata entry that marks a copy, with the name of its bridge. No bridge mirrors a copy, so none can loop. */
 export const BRIDGE_MARK = 'corral-bridge';

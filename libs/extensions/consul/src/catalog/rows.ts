@@ -1,8 +1,12 @@
 /** These pure functions convert instances to the rows of Consul's answers. */
 import type { GroupStatus } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
+import { allChecks } from '@corral/registry/internal';
+import { endpointsOf } from '@corral/serving';
+import { hash } from 'node:crypto';
+import { isIP } from 'node:net';
+import { agentRecordOf } from '../agent/agent-record.js';
 import {
-  allChecks,
   consulExtrasOf,
   consulMetaOf,
   type ConsulStatus,
@@ -12,11 +16,7 @@ import {
   defaultTaggedAddresses,
   escapeConsulId,
   isInMaintenance,
-} from '@corral/registry/internal';
-import { endpointsOf } from '@corral/serving';
-import { hash } from 'node:crypto';
-import { isIP } from 'node:net';
-import { agentRecordOf } from '../agent/agent-record.js';
+} from '../consul-fields.js';
 
 /** Rows carry no indexes, because rows must be the same on every platform, and indexes are not. */
 const NO_INDEXES = { CreateIndex: 0, ModifyIndex: 0 };

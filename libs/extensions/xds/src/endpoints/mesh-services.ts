@@ -3,7 +3,8 @@ import type { ConfigStore } from '@corral/live-config';
 import type { ServiceTraffic } from '@corral/mesh';
 import { Listeners } from '@corral/primitives';
 import type { Registry, ServiceInstance, ServiceView } from '@corral/registry';
-import { isOfferedAt, isServiceName, Reach as Selection } from '@corral/registry/internal';
+import { isServiceName, Reach as Selection } from '@corral/registry/internal';
+import { isOfferedAt } from '@corral/serving';
 import {
   clusterName,
   clusterTarget,

@@ -1,8 +1,8 @@
 import { OpCode } from '@corral/model';
 import { type Actor, RegistryStage } from '@corral/registry/testing';
+import { changeAvailability } from '@corral/serving/testing';
 import { describe, expect, it } from '@jest/globals';
 import { InvalidInstanceError } from '../errors.js';
-import { changeAvailability } from '../lease/change-availability.js';
 
 const WEB = { service: 'web', id: 'a', address: '10.0.0.1', port: 80 };
 const PATH = '/services/web/a';

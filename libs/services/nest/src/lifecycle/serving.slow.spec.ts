@@ -1,9 +1,9 @@
 /** A real HTTP server on an ensemble in memory: when an application is offered, when it is idle, and how its streams end. */
 import 'reflect-metadata';
+import { changeAvailability } from '@corral/api/internal';
 import type { Client } from '@corral/client';
 import { TestEnsemble } from '@corral/client/testing';
 import { Registry } from '@corral/registry';
-import { changeAvailability } from '@corral/registry/internal';
 import type { CorralUses } from '@corral/sdk/internal';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Controller, Get, type INestApplication, Module, Post, ServiceUnavailableException, Sse } from '@nestjs/common';

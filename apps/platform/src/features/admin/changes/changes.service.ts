@@ -1,6 +1,14 @@
-import { anyGrant, type Feature, FromDigits, inBatches, IntegerField, type Operation } from '@corral/api/internal';
+import {
+  anyGrant,
+  EventLog,
+  type Feature,
+  FromDigits,
+  inBatches,
+  IntegerField,
+  Journal,
+  type Operation,
+} from '@corral/api/internal';
 import { Failover, type Transition } from '@corral/failover';
-import { EventLog, Journal } from '@corral/recipes/internal';
 import type { ServiceInstance } from '@corral/registry';
 import { readable } from '@corral/serving';
 import { Inject, Injectable } from '@nestjs/common';

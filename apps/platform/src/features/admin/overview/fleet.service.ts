@@ -1,6 +1,5 @@
 import type { TimelineEvent } from '@corral/api';
-import { anyGrant, type Feature, type Nothing, type Operation, theService } from '@corral/api/internal';
-import { EventLog } from '@corral/recipes/internal';
+import { anyGrant, EventLog, type Feature, type Nothing, type Operation, theService } from '@corral/api/internal';
 import { type ServiceInstance, servingOf } from '@corral/registry';
 import { mayDo, readable } from '@corral/serving';
 import { stateOf } from '@corral/serving/rules';

@@ -1,9 +1,11 @@
 import { ProblemError } from '@corral/api';
 import {
+  EVENT_PATHS,
   everything,
   type Feature,
   FromDigits,
   IntegerField,
+  Journal,
   MustBe,
   namesBelow,
   type Operation,
@@ -12,7 +14,6 @@ import {
 import { UnknownSessionError } from '@corral/client';
 import { endSession, readSessions } from '@corral/client/internal';
 import { formatSessionId, sessionIdOf } from '@corral/primitives';
-import { EVENT_PATHS, Journal } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';

@@ -1,9 +1,8 @@
 import { ProblemError } from '@corral/api';
-import { invalidField } from '@corral/api/internal';
+import { invalidField, Journal } from '@corral/api/internal';
 import { BadVersionError, type Client, NodeExistsError, NoNodeError, NotEmptyError } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
 import { childPath } from '@corral/model';
-import { Journal } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served, type ServedCall } from '../../../core/operations/api.service.js';

@@ -1,7 +1,8 @@
+import { EVENT_PATHS, prepareEvents } from '@corral/api/internal';
 import { type Client, ConnectionLossError, isConnected } from '@corral/client';
 import { PlatformJob, type Term } from '@corral/presence';
 import { describeError, type Logger } from '@corral/primitives';
-import { EVENT_PATHS, JOBS_PATH, prepareEvents } from '@corral/recipes/internal';
+import { JOBS_PATH } from '@corral/recipes/internal';
 import type { Registry } from '@corral/registry';
 import { pauseUnlessAborted } from '@corral/timing';
 import type { BackgroundTask } from '../../background/background-tasks.js';

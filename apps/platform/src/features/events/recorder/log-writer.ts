@@ -1,17 +1,17 @@
-import { inBatches } from '@corral/api/internal';
-import { type Client, type MultiOperation, ops } from '@corral/client';
-import { undefinedIfMissing } from '@corral/client/internal';
-import { ELECTIONS_UNSEEN_MAX, encodeRecord, epochOf, newerRecordError, type Zxid } from '@corral/primitives';
 import {
   decodeLogHead,
   EVENT_PATHS,
+  inBatches,
   type LogHead,
   newSegment,
   packList,
   segmentsOf,
   type TimelineEvent,
   unpackLists,
-} from '@corral/recipes/internal';
+} from '@corral/api/internal';
+import { type Client, type MultiOperation, ops } from '@corral/client';
+import { undefinedIfMissing } from '@corral/client/internal';
+import { ELECTIONS_UNSEEN_MAX, encodeRecord, epochOf, newerRecordError, type Zxid } from '@corral/primitives';
 import type { InboxFact } from '../sources/journal-sources.js';
 import { Checkpoint, type FactWrite, type FencedCall } from './checkpoint.js';
 

@@ -1,6 +1,6 @@
+import { gapEvent, STORM_EVENTS_MIN, type TimelineEvent } from '@corral/api/internal';
 import type { Client } from '@corral/client';
 import { epochOf, type Zxid, zxidOf } from '@corral/primitives';
-import { gapEvent, STORM_EVENTS_MIN, type TimelineEvent } from '@corral/recipes/internal';
 import type { HostClock } from '@corral/timing';
 import { addressOf, type MemberAnswer } from '../../admin/members/ensemble-survey.js';
 import { leaderEvent, memberFactOf, memberSource } from '../sources/server-sources.js';

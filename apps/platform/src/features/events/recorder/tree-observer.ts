@@ -1,6 +1,6 @@
+import { EVENT_PATHS, prepareEvents } from '@corral/api/internal';
 import { type Client, isConnected, NoNodeError } from '@corral/client';
 import { describeError, encodeRecord, type Logger } from '@corral/primitives';
-import { EVENT_PATHS, prepareEvents } from '@corral/recipes/internal';
 import type { HostClock } from '@corral/timing';
 import type { Departures } from '../sources/departures.js';
 import type { PlatformFact } from '../sources/server-sources.js';

@@ -1,3 +1,4 @@
+import type { EventSubject } from '@corral/api/internal';
 import type { Client } from '@corral/client';
 import { IntegrityError } from '@corral/live-config';
 import {
@@ -8,7 +9,6 @@ import {
   type RolloutOutcome,
   scopePaths,
 } from '@corral/live-config/internal';
-import type { EventSubject } from '@corral/recipes/internal';
 import type { DescribedEvent, Source } from './source.js';
 
 /** A reason that was stored up to 0.2.0 includes a subscriber's error. That error may quote a value, and the timeline must hold none. */

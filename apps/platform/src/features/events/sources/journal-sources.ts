@@ -1,5 +1,5 @@
+import { EVENT_PATHS, type EventDraft, type JournalEntry } from '@corral/api/internal';
 import { decodeRecord } from '@corral/primitives';
-import { EVENT_PATHS, type EventDraft, type JournalEntry } from '@corral/recipes/internal';
 import { intact, type Source } from './source.js';
 
 /** The source of events about what operators did through the API or the CLI. */

@@ -1,4 +1,4 @@
-import type { EventDraft } from '@corral/recipes/internal';
+import type { EventDraft } from '@corral/api/internal';
 import type { Registry } from '@corral/registry';
 import { availabilityIn, decodeInstance, decodeVanishedRecord, type Layout } from '@corral/registry/internal';
 import type { Departures } from './departures.js';

@@ -1,5 +1,5 @@
+import { EVENT_PATHS, type EventDraft } from '@corral/api/internal';
 import { decodeRecord } from '@corral/primitives';
-import { EVENT_PATHS, type EventDraft } from '@corral/recipes/internal';
 import { addressOf, type MemberAnswer } from '../../admin/members/ensemble-survey.js';
 import { intact, type Source } from './source.js';
 

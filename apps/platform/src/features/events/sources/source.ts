@@ -1,5 +1,5 @@
+import type { EventDraft } from '@corral/api/internal';
 import type { Znode } from '@corral/client';
-import type { EventDraft } from '@corral/recipes/internal';
 
 /** An event that a source has derived from a change. It gets the time and zxid of the change, unless it sets its own. */
 export type DescribedEvent = EventDraft & { readonly atMs?: number; readonly zxid?: number };

@@ -1,6 +1,6 @@
 import type { ServiceSummary } from '@corral/api';
+import { type EventKind, EventLog, type TimelineEvent } from '@corral/api/internal';
 import { Listeners } from '@corral/primitives';
-import { type EventKind, EventLog, type TimelineEvent } from '@corral/recipes/internal';
 import { Registry, type ServiceInstance } from '@corral/registry';
 import { AllServices } from '@corral/serving';
 import { type InstanceState, stateOf } from '@corral/serving/rules';

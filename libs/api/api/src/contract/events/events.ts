@@ -1,4 +1,3 @@
-import { EVENT_KINDS, type EventPage, isKindPattern } from '@corral/recipes/internal';
 import {
   allOf,
   ChoiceField,
@@ -14,6 +13,7 @@ import {
 import { ZNODE_NAME } from '../input/names.js';
 import type { Feature, Operation, Stream } from '../operation.js';
 import { anyGrant } from '../subject.js';
+import { EVENT_KINDS, type EventPage, isKindPattern } from './event.js';
 
 export const EVENTS_PER_PAGE_MAX = 1000;
 const WHOLE = { optional: true, min: 0, max: 10 ** 15 - 1 } as const;

@@ -1,6 +1,6 @@
 import { type Client, NoAuthError } from '@corral/client';
 import { type Grant, Mutex } from '@corral/recipes';
-import { appendEvent, compareAndSet } from '@corral/recipes/internal';
+import { compareAndSet } from '@corral/recipes/internal';
 import type { Registry } from '@corral/registry';
 import { linkSignals } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
@@ -8,6 +8,7 @@ import type { EvacuateDto, HostRef } from '../../../contract/hosts/hosts.js';
 import type { Evacuation, EvacuationList } from '../../../contract/hosts/responses.js';
 import { ProblemError } from '../../../contract/problem.js';
 import type { DirectParts } from '../../calls.js';
+import { appendEvent } from '../../timeline/append-event.js';
 import { EnsembleClock } from '../ensemble-clock.js';
 import { readFleet } from '../fleet.js';
 import { Holdings } from '../holdings.js';

@@ -1,11 +1,11 @@
 import { transferLeadership } from '@corral/client/internal';
 import { Failover } from '@corral/failover';
 import type { Registry, ServiceInstance } from '@corral/registry';
-import { applyEvacuations } from '@corral/registry/internal';
 import { ShardGroup } from '@corral/sharding';
 import { unlessAborted } from '@corral/timing';
 import { SWITCHOVER_MS_DEFAULT } from '../../../contract/failover/failover.js';
 import type { DirectParts } from '../../calls.js';
+import { applyEvacuations } from '../../instances/change-availability.js';
 import type { Fleet } from '../fleet.js';
 import type { PlannedStep } from '../stops/plan.js';
 import { placeOf } from '../stops/scope.js';

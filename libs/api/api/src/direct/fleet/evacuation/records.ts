@@ -1,17 +1,19 @@
 import { type CallOptions, type Client, type MultiOperation, ops } from '@corral/client';
 import { undefinedIfMissing } from '@corral/client/internal';
 import { decodeRecord, encodeRecord } from '@corral/primitives';
-import { type EventKind, eventWrite, prepareEvents } from '@corral/recipes/internal';
 import type { Layout } from '@corral/registry/internal';
+import type { EventKind } from '../../../contract/events/event.js';
 import type { EvacuatedHost } from '../../../contract/hosts/responses.js';
 import { ProblemError } from '../../../contract/problem.js';
+import { eventWrite } from '../../timeline/append-event.js';
+import { prepareEvents } from '../../timeline/event-paths.js';
+import type { EnsembleClock } from '../ensemble-clock.js';
 import {
   type ApprovedStops,
   prepareApprovedStops,
   readApprovedStops,
   writeOfApprovedStops,
 } from '../stops/approved-stops.js';
-import type { EnsembleClock } from '../ensemble-clock.js';
 
 export type Call = Pick<CallOptions, 'signal'>;
 

@@ -1,6 +1,6 @@
 import { type CallOptions, type Client, ConnectionLossError, SessionExpiredError } from '@corral/client';
+import { type EventKind, type EventPage, gapEvent, isOfKind, type TimelineEvent } from '../../contract/events/event.js';
 import { EVENT_PATHS } from './event-paths.js';
-import { type EventKind, gapEvent, isOfKind, type TimelineEvent } from './event.js';
 import { decodeLogHead, type EventBatch, type LogHead, type Segment, segmentsOf, unpackLists } from './log-format.js';
 
 const LIMIT_DEFAULT = 100;
@@ -15,19 +15,6 @@ export interface EventQuery extends EventFilter {
   readonly cursor?: number | undefined;
   readonly order?: 'newest' | 'oldest' | undefined;
   readonly limit?: number | undefined;
-}
-
-/** A page of the timeline. */
-export interface EventPage {
-  readonly events: readonly TimelineEvent[];
-  /** Continues after this page, with the same filter and order. */
-  readonly cursor: number;
-  /** Another page may have events, even if this one has none. */
-  readonly hasMore: boolean;
-  /** The newest id in the whole timeline. */
-  readonly lastId: number;
-  /** `false`: no platform is recording, so recent events are missing. */
-  readonly isRecording: boolean;
 }
 
 /** The ids that a segment must hold. The span before the first segment has none. */

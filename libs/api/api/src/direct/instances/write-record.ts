@@ -2,7 +2,7 @@
 import { type Client, NoNodeError } from '@corral/client';
 import { parentPath } from '@corral/model';
 import { compareAndSet, isOvertaken } from '@corral/recipes/internal';
-import type { Layout, RecordKey } from '../layout.js';
+import type { Layout, RecordKey } from '@corral/registry/internal';
 
 const TRIES_MAX = 16;
 

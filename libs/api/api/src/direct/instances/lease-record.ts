@@ -9,21 +9,22 @@ import {
 } from '@corral/client';
 import { decodeRecord, encodeRecord } from '@corral/primitives';
 import { isOvertaken } from '@corral/recipes/internal';
-import { isDeepStrictEqual } from 'node:util';
-import { whole } from '../check-value.js';
+import type { InstancePatch, Lease, PayloadStyle } from '@corral/registry';
 import {
   encodeInstance,
   instanceFrom,
-  type PayloadStyle,
+  type Layout,
+  limits,
+  newInstance,
+  type Override,
   type RegisteredInstance,
+  specOf,
+  whole,
   withHealth,
-} from '../instance/curator-json.js';
-import type { InstancePatch } from '../instance/instance.js';
-import { limits } from '../instance/limits.js';
-import { type Override, withOverride, withStatuses } from '../instance/override.js';
-import type { Layout } from '../layout.js';
-import { newInstance, specOf } from '../registration/new-instance.js';
-import type { Lease } from '../types.js';
+  withOverride,
+  withStatuses,
+} from '@corral/registry/internal';
+import { isDeepStrictEqual } from 'node:util';
 
 /** What the ensemble keeps of a lease, so that any platform can go on with it. */
 export interface LeaseRecord {

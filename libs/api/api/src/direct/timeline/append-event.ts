@@ -8,9 +8,9 @@ import {
   ops,
 } from '@corral/client';
 import { encodeRecord } from '@corral/primitives';
+import { compareAndSet } from '@corral/recipes/internal';
 import { createHash } from 'node:crypto';
-import { compareAndSet } from '../compare-and-set.js';
-import type { EventDraft } from './event.js';
+import type { EventDraft } from '../../contract/events/event.js';
 import { EVENT_PATHS, prepareEvents } from './event-paths.js';
 
 const TRIES_MAX = 8;

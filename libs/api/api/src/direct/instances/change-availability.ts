@@ -1,12 +1,23 @@
 import type { Client } from '@corral/client';
-import { isOvertaken, type JournalAct } from '@corral/recipes/internal';
-import { type AvailabilityRecord, changedAvailability, changeFor } from '../instance/availability-record.js';
-import { decodeInstance, type RegisteredInstance } from '../instance/curator-json.js';
-import { applyOperatorChange, type OperatorChange } from '../instance/operator-change.js';
-import { hasSingleStatus, ownStatusOf, type Statuses, statusUnder, withStatuses } from '../instance/override.js';
-import { isEvacuated } from '../registration/evacuated.js';
-import { updateAvailability } from '../registration/stored-availability.js';
-import type { Registry } from '../registry.js';
+import { isOvertaken } from '@corral/recipes/internal';
+import type { Registry } from '@corral/registry';
+import {
+  applyOperatorChange,
+  type AvailabilityRecord,
+  changedAvailability,
+  changeFor,
+  decodeInstance,
+  hasSingleStatus,
+  isEvacuated,
+  type OperatorChange,
+  ownStatusOf,
+  type RegisteredInstance,
+  type Statuses,
+  statusUnder,
+  updateAvailability,
+  withStatuses,
+} from '@corral/registry/internal';
+import type { JournalAct } from '../timeline/journal.js';
 import { changedRecord, changeLease, decodeLeaseRecord } from './lease-record.js';
 
 /** A write is tried this often, because the instance, or a platform that changes its lease, may write at the same time. */

@@ -8,7 +8,7 @@ import {
   NAME_USERS_PATH,
   type NameUser,
   type UsedName,
-} from './name-users.js';
+} from '@corral/recipes/internal';
 
 /** So many names are read at once, which keeps a large fleet below the client's limit of outstanding requests. */
 const BATCH_SIZE = 100;

@@ -1,6 +1,6 @@
 import type { Timers } from '@corral/client';
-import type { ServiceInstance } from '../instance/instance.js';
-import { CheckDeniedError, type Probe, withProbeDeadline } from './probe.js';
+import type { ServiceInstance } from '@corral/registry';
+import { CheckDeniedError, type Probe, withProbeDeadline } from '@corral/registry/internal';
 
 const TIMEOUT_MS = 2000;
 /** Instances with the same address and port share an outcome for this long. A silent host is probed again sooner. */

@@ -1,7 +1,7 @@
+import { InstanceExistsError, LeaseNotFoundError } from '@corral/registry';
 import { type Actor, collect, RegistryStage } from '@corral/registry/testing';
-import { LeaseKeeper } from '@corral/serving';
 import { describe, expect, it } from '@jest/globals';
-import { InstanceExistsError, LeaseNotFoundError } from '../errors.js';
+import { LeaseKeeper } from './lease-keeper.js';
 
 const spec = { service: 'web', id: 'a', address: '10.0.0.1', port: 80 };
 const elsewhere = { ...spec, address: '10.0.0.2' };

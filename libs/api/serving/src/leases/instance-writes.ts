@@ -1,4 +1,15 @@
 import {
+  changeLease,
+  decodeLeaseRecord,
+  encodeLeaseRecord,
+  indexOf,
+  type LeaseRecord,
+  outcomeOf,
+  tryMulti,
+  type WriteError,
+  type WriteOutcome,
+} from '@corral/api/internal';
+import {
   type Client,
   ConnectionLossError,
   MultiError,
@@ -11,22 +22,9 @@ import {
 } from '@corral/client';
 import { NO_SESSION } from '@corral/primitives';
 import { isOvertaken } from '@corral/recipes/internal';
-import { InstanceExistsError } from '../errors.js';
-import { decodeInstance, encodeInstance, leaseIdIn, type PayloadStyle } from '../instance/curator-json.js';
-import type { Layout } from '../layout.js';
-import { rejectIfStatic } from '../registration/static-instances.js';
+import { InstanceExistsError, type PayloadStyle } from '@corral/registry';
+import { decodeInstance, encodeInstance, type Layout, leaseIdIn, rejectIfStatic } from '@corral/registry/internal';
 import type { LeaseOwners } from './lease-owners.js';
-import {
-  changeLease,
-  decodeLeaseRecord,
-  encodeLeaseRecord,
-  indexOf,
-  type LeaseRecord,
-  outcomeOf,
-  tryMulti,
-  type WriteError,
-  type WriteOutcome,
-} from './lease-record.js';
 
 /** What a grant needs from its caller. */
 interface GrantContext {

@@ -1,4 +1,4 @@
-import type { LeaseRecord } from './lease-record.js';
+import type { LeaseRecord } from '@corral/api/internal';
 
 const NO_NAMES: ReadonlySet<string> = new Set();
 

@@ -1,20 +1,18 @@
+import { reportableCheck, storeReport, writeResult } from '@corral/api/internal';
 import { CallTimeoutError, type Client } from '@corral/client';
 import type { Logger } from '@corral/primitives';
-import { subjectOf } from '../health/health-record.js';
-import type { CheckReport, CheckState, ServiceInstance } from '../instance/instance.js';
-import type { Registry } from '../registry.js';
-import type { ServiceView } from '../watch/service-view.js';
-import { CheckLeases } from './check-leases.js';
+import type { CheckReport, CheckState, Registry, ServiceInstance, ServiceView } from '@corral/registry';
 import {
   isSameResult,
   lapsedResult,
   reportedResult,
   RESULT_AGE_MS_MAX,
   resultNamed,
+  subjectOf,
   type TtlCheck,
   ttlOf,
-} from './check-results.js';
-import { reportableCheck, storeReport, writeResult } from './write-result.js';
+} from '@corral/registry/internal';
+import { CheckLeases } from './check-leases.js';
 
 const RETRY_MS = 1000;
 

@@ -2,12 +2,9 @@
  * This file maps Consul's services to instances. A value for which Corral has no field is kept as metadata, under the prefix that Consul
  * reserves for itself.
  */
-import { isServing } from '@corral/probes';
+import { type InstanceHealth, type InstanceSpec, isServing, type ServiceInstance } from '@corral/registry';
+import { AGENT_RECORD, CONSUL_PREFIX, hasChecks, isTag } from '@corral/registry/internal';
 import { isIP } from 'node:net';
-import { hasChecks } from '../checks/check-results.js';
-import { AGENT_RECORD, CONSUL_PREFIX } from '../health/health-record.js';
-import { isTag } from './check-instance.js';
-import type { InstanceHealth, InstanceSpec, ServiceInstance } from './instance.js';
 const TAGS = `${CONSUL_PREFIX}tags`;
 
 export type ConsulStatus = 'critical' | 'passing' | 'warning';

@@ -1,8 +1,7 @@
 import type { Client } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
 import type { PlatformDescription } from '@corral/presence';
-import { objectIn } from '../instance/curator-json.js';
-import type { Layout } from '../layout.js';
+import { type Layout, objectIn } from '@corral/registry/internal';
 
 /** A platform whose znode cannot be read has no description. */
 export interface ListedPlatform extends Partial<PlatformDescription> {

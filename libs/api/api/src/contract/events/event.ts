@@ -103,3 +103,16 @@ export const isKindPattern = (pattern: string): boolean => EVENT_KINDS.some((kin
 export function gapEvent(text: string): EventDraft {
   return { kind: 'timeline.gap', subject: { kind: 'timeline', name: 'timeline' }, text };
 }
+
+/** A page of the timeline. */
+export interface EventPage {
+  readonly events: readonly TimelineEvent[];
+  /** Continues after this page, with the same filter and order. */
+  readonly cursor: number;
+  /** Another page may have events, even if this one has none. */
+  readonly hasMore: boolean;
+  /** The newest id in the whole timeline. */
+  readonly lastId: number;
+  /** `false`: no platform is recording, so recent events are missing. */
+  readonly isRecording: boolean;
+}

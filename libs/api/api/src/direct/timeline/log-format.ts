@@ -1,7 +1,7 @@
 /** The znodes of the event log: a head, and segments of batches. A batch is what the recorder wrote in one transaction. */
 import { decodeRecord } from '@corral/primitives';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { TimelineEvent } from './event.js';
+import type { TimelineEvent } from '../../contract/events/event.js';
 
 const UNPACKED_BYTES_MAX = 64 * 2 ** 20;
 

@@ -1,6 +1,6 @@
 import { isLoopback } from '@corral/primitives';
 import { ownHostAddresses, ownHostName } from '@corral/recipes/internal';
-import type { ServiceInstance } from './instance.js';
+import type { ServiceInstance } from '@corral/registry';
 
 /**
  * A loopback address is offered only by a server whose callers are all on the instance's machine, because it listens on loopback there. A static

@@ -1,6 +1,6 @@
-import { expect, it } from '@jest/globals';
 import { ownHostName } from '@corral/recipes/internal';
-import type { ServiceInstance } from './instance.js';
+import type { ServiceInstance } from '@corral/registry';
+import { expect, it } from '@jest/globals';
 import { isOfferedAt } from './offered.js';
 
 it.each([

@@ -1,5 +1,11 @@
 import type { Client } from '@corral/client';
-import { InstanceExistsError } from '../errors.js';
+import {
+  type CheckReport,
+  type HostProblem,
+  InstanceExistsError,
+  type Registry,
+  type ServiceInstance,
+} from '@corral/registry';
 import {
   copiedChecksOf,
   hasHostAnswered,
@@ -7,25 +13,21 @@ import {
   type HealthRecord,
   healthRecordIn,
   hostProblemOf,
-  resultsOf,
-  storedResults,
-  subjectOf,
-  UNREACHABLE,
-} from '../health/health-record.js';
-import type { CheckReport, HostProblem, ServiceInstance } from '../instance/instance.js';
-import type { Layout } from '../layout.js';
-import { writeRecord } from '../platform/write-record.js';
-import type { Registry } from '../registry.js';
-import {
   isSignOfLife,
+  type Layout,
   reportedResult,
   resultNamed,
+  resultsOf,
   type StoredResult,
+  storedResults,
+  subjectOf,
   timesItself,
   type TtlCheck,
   ttlCheckOf,
+  UNREACHABLE,
   worstOf,
-} from './check-results.js';
+} from '@corral/registry/internal';
+import { writeRecord } from './write-record.js';
 
 /** A health record holds these facts. Everything else in it is derived from them. */
 interface Findings {

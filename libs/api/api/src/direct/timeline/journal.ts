@@ -1,6 +1,6 @@
 import type { CallOptions, Client } from '@corral/client';
+import { SharedValue } from '@corral/recipes';
 import type { HostClock } from '@corral/timing';
-import { SharedValue } from './shared-value.js';
 
 const PATH = '/corral/journal';
 const ENTRIES_MAX = 100;
