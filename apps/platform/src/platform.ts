@@ -1,8 +1,8 @@
-import { formatHost, offLoop } from '@corral/client/internal';
 import { KeyRingError } from '@corral/live-config';
 import { TlsFilesError } from '@corral/net';
-import { describeSystemError, errorCodeOf } from '@corral/primitives';
+import { describeSystemError, errorCodeOf, formatHost } from '@corral/primitives';
 import { LeaseKeeper } from '@corral/serving';
+import { offLoop } from '@corral/timing';
 import type { INestApplication } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { RequestListener, Server } from 'node:http';

@@ -1,5 +1,5 @@
 /** Work that takes real time in other threads. Virtual time stands still meanwhile, so a slow machine changes no result. */
-import { offLoop, offLoopWork } from '@corral/client/internal';
+import { offLoop, offLoopWork } from '@corral/timing';
 import { webcrypto } from 'node:crypto';
 
 const WEB_CRYPTO = ['digest', 'exportKey', 'generateKey', 'importKey', 'sign', 'verify'];

@@ -1,8 +1,8 @@
-import { offLoop } from '@corral/client/internal';
 import type { TestHost, TestHostOptions } from '@corral/client/testing';
 import type { PlatformConfig, RunningPlatform } from '@corral/platform';
 import { loadPlatformConfiguration, loadPlatformStart } from '@corral/platform/internal';
 import { formatLogLine, type LogFields, type LogLevel } from '@corral/primitives';
+import { offLoop } from '@corral/timing';
 import { type Logger, pino } from 'pino';
 import type { MemoryNetwork } from './memory-network.js';
 import { type DnsResponder, simulatedHost, simulatedListeners } from './simulated-host.js';

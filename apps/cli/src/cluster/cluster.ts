@@ -1,5 +1,5 @@
 /** The state of a cluster whose hosts each run `corral serve DIRECTORY`. */
-import { formatHost } from '@corral/client/internal';
+import { formatHost } from '@corral/primitives';
 import { createHmac } from 'node:crypto';
 import { type DigestIdentity, makeIdentity } from '../acls/make-identity.js';
 

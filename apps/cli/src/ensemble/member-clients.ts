@@ -1,6 +1,6 @@
 import { Client } from '@corral/client';
-import { formatHost } from '@corral/client/internal';
 import { memberAddresses } from '@corral/platform/internal';
+import { formatHost } from '@corral/primitives';
 import { connectOptionsOf } from './connect-options.js';
 import type { ConnectionOptions } from './connection-options.js';
 import { withClient } from './with-client.js';

@@ -1,4 +1,4 @@
-import { formatHost } from '@corral/client/internal';
+import { formatHost } from '@corral/primitives';
 import type { ProcessIdentity } from '@corral/recipes';
 import { statSync } from 'node:fs';
 import { isIPv4, isIPv6 } from 'node:net';

@@ -95,7 +95,6 @@ export {
   segmentsOf,
   unpackLists,
 } from './direct/timeline/log-format.js';
-export * from './in-batches.js';
 export { localAuthor } from './local-author.js';
 export { stuckInWords } from './release-wait/await-release.js';
 export { remoteProblem } from './remote/connection.js';

@@ -1,7 +1,10 @@
 /** This package has no public API. Its exports are for Corral's own packages, and may change in any release. */
+export { AsyncQueue } from './async-queue.js';
 export { endsWithin, timedSignal, withDeadline, withLimit } from './deadline.js';
 export { HostClock } from './host-clock.js';
+export { inBatches } from './in-batches.js';
 export { keepTrying, limitLog, type RetryPolicy } from './keep-trying.js';
+export { offLoop, offLoopWork } from './off-loop.js';
 export {
   abortReason,
   type LinkedSignal,

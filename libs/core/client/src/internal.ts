@@ -32,12 +32,9 @@ export { endSession, readSessions, readWatchers } from './operations/session-adm
 export { transferLeadership } from './operations/transfer-leadership.js';
 export { CLIENT_OPTIONS, FOREIGN_CLIENT_OPTIONS, socketTransport } from './options.js';
 export { type ClientHost, uuidFrom } from './ports/client-host.js';
-export { offLoop, offLoopWork } from './ports/off-loop.js';
 export { firstLookupsEnded, lastKnownLookup } from './ports/tcp-transport.js';
-export { formatHost } from './session/connect-string.js';
 export { isCurrent } from './session/connection-state.js';
 export { parseCredentials } from './session/credentials.js';
-export { AsyncQueue } from './streams/async-queue.js';
 export { answerSurveys } from './surveys/answer-surveys.js';
 export { type MemberAddress, memberAddresses } from './surveys/member-addresses.js';
 export { type MemberRole, readMembers } from './surveys/read-members.js';

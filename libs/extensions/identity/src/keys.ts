@@ -1,4 +1,4 @@
-import { offLoop } from '@corral/client/internal';
+import { offLoop } from '@corral/timing';
 import { generateKeyPair, type KeyObject } from 'node:crypto';
 import { promisify } from 'node:util';
 

@@ -1,11 +1,11 @@
 /** Every znode that this package keeps is listed in its README, and may be damaged: subscribers keep what they have, and releases go on. */
 import type { Client } from '@corral/client';
-import { offLoopWork } from '@corral/client/internal';
 import { DAMAGES, damageZnode, listedZnodes, znodesFrom } from '@corral/client/testing';
 import { SpringMirror } from '@corral/importers';
 import { ConfigStage, SCOPE } from '@corral/live-config/testing';
 import type { SessionlessSubscribers } from '@corral/serving';
 import { testHost } from '@corral/serving/testing';
+import { offLoopWork } from '@corral/timing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -39,7 +39,6 @@ export {
 } from './process/process-identity.js';
 export { Reach, withConfigScope } from './process/reach.js';
 export { addressTowards } from './process/route-address.js';
-export { derived32, hash32, hash64, unitOf } from './text-hash.js';
 export { BatchedReads } from './tree-cache/batched-reads.js';
 export { StaleCaches } from './tree-cache/stale-caches.js';
 export { whileConnected } from './while-connected.js';

@@ -1,6 +1,6 @@
 import type { Timers } from '@corral/client';
-import { offLoop } from '@corral/client/internal';
 import type { Logger } from '@corral/primitives';
+import { offLoop } from '@corral/timing';
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 

@@ -1,6 +1,5 @@
 import { CallTimeoutError, Client } from '@corral/client';
-import { formatHost } from '@corral/client/internal';
-import { encodeRecord } from '@corral/primitives';
+import { encodeRecord, formatHost } from '@corral/primitives';
 import { existsSync } from 'node:fs';
 import { CommandFailedError } from '../../command.js';
 import { whyNoAnswer } from '../../ensemble/clients.js';

@@ -1,8 +1,8 @@
 import type { Command } from '@commander-js/extra-typings';
 import { type ConfigApi, isProblem, ProblemError, type ScopeContents } from '@corral/api';
-import { inBatches } from '@corral/api/internal';
 import type { DesiredScope, ReleasePlan } from '@corral/live-config';
 import { describeScope, documentId } from '@corral/live-config/internal';
+import { inBatches } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import { CommandFailedError, Exit } from '../../command.js';
 import { withoutControls } from '../../output/coloured-diff.js';

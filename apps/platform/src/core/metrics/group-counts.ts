@@ -1,4 +1,5 @@
-import { inBatches, namesBelow } from '@corral/api/internal';
+import { namesBelow } from '@corral/api/internal';
+import { inBatches } from '@corral/timing';
 import type { Logger } from 'pino';
 import type { Ensemble } from '../ensemble/ensemble.js';
 import { problemOf } from '../errors/problem-of.js';

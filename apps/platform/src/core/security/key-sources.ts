@@ -1,6 +1,6 @@
-import { formatHost, offLoop } from '@corral/client/internal';
+import { decodeText, formatHost } from '@corral/primitives';
+import { offLoop } from '@corral/timing';
 import type { JSONWebKeySet } from 'jose';
-import { decodeText } from '@corral/primitives';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';

@@ -1,6 +1,7 @@
-import { DEFAULTS, inBatches } from '@corral/api/internal';
+import { DEFAULTS } from '@corral/api/internal';
 import { ConfigStore, LiveConfigError, type ReleaseInfo, type Scope, type ScopeStatus } from '@corral/live-config';
 import { scopePaths } from '@corral/live-config/internal';
+import { inBatches } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

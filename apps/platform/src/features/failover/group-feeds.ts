@@ -1,9 +1,8 @@
 import type { GroupZnodes } from '@corral/api';
 import { existingGroup } from '@corral/api/internal';
-import { AsyncQueue } from '@corral/client/internal';
 import { Failover, type GroupStatus } from '@corral/failover';
 import { GroupView, layoutOf, SessionTree } from '@corral/failover/internal';
-import { onAbort } from '@corral/timing';
+import { AsyncQueue, onAbort } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { RefreshedFeed, RefreshedFeeds } from '../../core/feeds/refreshed-feeds.js';

@@ -1,8 +1,8 @@
-import { type EventLog, inBatches, isKindPattern, type TimelineEvent } from '@corral/api/internal';
+import { type EventLog, isKindPattern, type TimelineEvent } from '@corral/api/internal';
 import type { Client, Timers } from '@corral/client';
 import { PlatformJob, type Term as JobTerm } from '@corral/presence';
 import { backoffMs, describeError, jitteredMs, type Logger } from '@corral/primitives';
-import { linkSignals, pause, pauseUnlessAborted } from '@corral/timing';
+import { inBatches, linkSignals, pause, pauseUnlessAborted } from '@corral/timing';
 import type { WebhookSpec } from '../../core/settings/webhooks.js';
 import type { BackgroundTask } from '../background/background-tasks.js';
 import type { TimelineSignals } from '../events/timeline-signals.js';

@@ -1,6 +1,5 @@
-import { formatHost } from '@corral/client/internal';
 import { Failover } from '@corral/failover';
-import { isLoopback } from '@corral/primitives';
+import { formatHost, isLoopback } from '@corral/primitives';
 import { Registry } from '@corral/registry';
 import { RateLimiter } from '@corral/serving';
 import type { INestApplication } from '@nestjs/common';

@@ -12,7 +12,7 @@ import {
   TextsField,
   theService,
 } from '@corral/api/internal';
-import { formatHost } from '@corral/client/internal';
+import { formatHost } from '@corral/primitives';
 import { matchesFilter, type ServiceInstance } from '@corral/registry';
 import { isHttpsPort, limits, namedPort } from '@corral/registry/internal';
 import { mayDo } from '@corral/serving';

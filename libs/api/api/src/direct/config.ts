@@ -16,8 +16,9 @@ import {
   valueAt,
 } from '@corral/live-config/internal';
 import type { Registry } from '@corral/registry';
-import { CONFIG, type ConfigApi, type ConfigOperations } from '../contract/config/config.js';
+import { inBatches } from '@corral/timing';
 import { configProblem } from '../contract/config/config-problem.js';
+import { CONFIG, type ConfigApi, type ConfigOperations } from '../contract/config/config.js';
 import type { DocumentOperations } from '../contract/config/documents.js';
 import type { KeyOperations } from '../contract/config/keys.js';
 import type { NamespaceOperations } from '../contract/config/namespaces.js';
@@ -27,8 +28,7 @@ import type { SubscriberList } from '../contract/config/responses.js';
 import type { RolloutOperations } from '../contract/config/rollouts.js';
 import { applicationOf, DEFAULTS } from '../contract/config/scope.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
-import { inBatches } from '../in-batches.js';
-import { type Actor, DirectCalls, type DirectCall, type DirectParts, type Implementation } from './calls.js';
+import { type Actor, type DirectCall, DirectCalls, type DirectParts, type Implementation } from './calls.js';
 import { explainKey } from './explain-key.js';
 import { listScopes, readContents, readScopeContents } from './scope-lists.js';
 import { canaryFinder } from './subscriber-processes.js';

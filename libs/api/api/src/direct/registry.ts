@@ -11,7 +11,7 @@ import {
   type ServiceInstance,
 } from '@corral/registry';
 import { type LocalCaller, PLAIN_WATCH, takesWork } from '@corral/registry/internal';
-import { unlessAborted } from '@corral/timing';
+import { inBatches, unlessAborted } from '@corral/timing';
 import { validateInput } from '../contract/input/validate-input.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
 import type { CallerProgress } from '../contract/registry/caller-progress.js';
@@ -24,7 +24,6 @@ import {
   type RegistryOperations,
 } from '../contract/registry/registry.js';
 import type { ServiceCounts } from '../contract/registry/responses.js';
-import { inBatches } from '../in-batches.js';
 import { answerTraffic } from '../traffic/answer-traffic.js';
 import { type Actor, type DirectCall, DirectCalls, type DirectParts, type Implementation } from './calls.js';
 import { changeAvailability } from './instances/change-availability.js';

@@ -1,9 +1,9 @@
 /** Reads many scopes for one request, because a client that asked for each would wait for a round trip each time. */
 import type { ConfigStore, Scope } from '@corral/live-config';
 import type { SubscriberInfo } from '@corral/live-config/internal';
+import { inBatches } from '@corral/timing';
 import type { NamespaceContents, Rejection, ScopeContents, ScopeList } from '../contract/config/responses.js';
 import { DEFAULTS } from '../contract/config/scope.js';
-import { inBatches } from '../in-batches.js';
 
 /** A page ends with the scope that takes it beyond this length. */
 const PAGE_LENGTH = 4 * 1024 * 1024;

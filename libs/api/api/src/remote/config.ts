@@ -6,12 +6,12 @@ import {
   mergeLevels,
   type StoredDocument,
 } from '@corral/live-config/internal';
+import { inBatches } from '@corral/timing';
 import { configProblem } from '../contract/config/config-problem.js';
 import { CONFIG, type ConfigApi, type ConfigOperations } from '../contract/config/config.js';
 import { SCOPE_PATH } from '../contract/config/scope.js';
 import type { CallOptions } from '../contract/operation.js';
 import { isProblem } from '../contract/problem.js';
-import { inBatches } from '../in-batches.js';
 import type { Connection } from './connection.js';
 import { remoteOperations } from './operations.js';
 

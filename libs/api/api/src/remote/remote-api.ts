@@ -1,6 +1,5 @@
-import { offLoop } from '@corral/client/internal';
 import type { PlatformClient } from '@corral/platform-client';
-import { HostClock } from '@corral/timing';
+import { HostClock, offLoop } from '@corral/timing';
 import type { Api } from '../contract/api.js';
 import type { ConfigApi } from '../contract/config/config.js';
 import type { Feature } from '../contract/operation.js';

@@ -12,8 +12,7 @@ import {
 } from '@corral/live-config/internal';
 import { nodeName } from '@corral/model';
 import { type LeaseSearch, type PlatformMembership, Presence } from '@corral/presence';
-import type { Logger } from '@corral/primitives';
-import { hash64 } from '@corral/recipes/internal';
+import { hash64, type Logger } from '@corral/primitives';
 import { keepTrying, pauseUnlessAborted, type RetryPolicy } from '@corral/timing';
 import { HOLDER, type HostingParts, type HowEnded, recordEnding } from './end-record.js';
 import type { RecordReads } from './record-reads.js';

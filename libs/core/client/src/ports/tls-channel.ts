@@ -1,7 +1,7 @@
+import { formatHost } from '@corral/primitives';
 import { connect } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { TlsError, type TlsFault } from '../errors/tls-error.js';
-import { formatHost } from '../session/connect-string.js';
 import { SocketChannel } from './socket-channel.js';
 import type { Channel, ChannelListener, HostAddress } from './transport.js';
 

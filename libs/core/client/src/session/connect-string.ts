@@ -75,8 +75,3 @@ function parseHost(text: string): HostAddress {
   }
   return { host, port: number };
 }
-
-/** `host:port`, with brackets around an IPv6 address. */
-export function formatHost({ host, port }: HostAddress): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
-}

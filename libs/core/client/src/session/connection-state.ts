@@ -1,6 +1,5 @@
 import { Listeners, type Logger } from '@corral/primitives';
-import { onAbort } from '@corral/timing';
-import { AsyncQueue } from '../streams/async-queue.js';
+import { AsyncQueue, onAbort } from '@corral/timing';
 
 /**
  * The states of a client, with Curator's names.

@@ -1,10 +1,9 @@
 import type { ConnectRequest } from '@corral/model';
-import { type BackoffLimits, backoffMs, NO_SESSION } from '@corral/primitives';
+import { type BackoffLimits, backoffMs, formatHost, NO_SESSION } from '@corral/primitives';
 import { ConnectTimeoutError, type UnreachedServer } from '../errors/connection-errors.js';
 import { TlsError } from '../errors/tls-error.js';
 import type { ClientSettings } from '../options.js';
 import type { HostAddress } from '../ports/transport.js';
-import { formatHost } from './connect-string.js';
 import { sendFourLetterWord } from './four-letter-word.js';
 import { HostRotation, ServerChooser } from './server-choice.js';
 import { ServerConnection, type ServerConnectionListener } from './server-connection.js';

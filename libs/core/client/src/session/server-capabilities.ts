@@ -1,5 +1,5 @@
 import { OpCode } from '@corral/model';
-import { formatHost } from './connect-string.js';
+import { formatHost } from '@corral/primitives';
 import type { Dialer } from './dialer.js';
 
 /** Operations that older servers lack and the client can replace. */

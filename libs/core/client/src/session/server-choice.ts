@@ -1,8 +1,7 @@
 import { parseEnsemble } from '@corral/model';
-import { Backoff, type BackoffLimits, counterOf, isLoopback, type Zxid } from '@corral/primitives';
+import { Backoff, type BackoffLimits, counterOf, formatHost, isLoopback, type Zxid } from '@corral/primitives';
 import type { HostAddress } from '../ports/transport.js';
 import { memberAddresses } from '../surveys/member-addresses.js';
-import { formatHost } from './connect-string.js';
 
 /** The servers that a client connects to. */
 interface ServerChoice {

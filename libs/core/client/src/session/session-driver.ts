@@ -1,5 +1,5 @@
 import { type ConnectResponse, OpCode, type SetWatchesRequest } from '@corral/model';
-import { formatSessionId } from '@corral/primitives';
+import { formatHost, formatSessionId } from '@corral/primitives';
 import type { Timers } from '@corral/timing';
 import {
   ClientClosedError,
@@ -13,7 +13,6 @@ import type { HostAddress } from '../ports/transport.js';
 import { RequestPipeline } from '../requests/request-pipeline.js';
 import { Request } from '../requests/request.js';
 import { ClientWatches } from '../watches/client-watches.js';
-import { formatHost } from './connect-string.js';
 import { ConnectionStates, isConnected } from './connection-state.js';
 import type { AuthInfo } from './credentials.js';
 import { Dialer } from './dialer.js';

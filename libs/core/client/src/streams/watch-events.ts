@@ -1,6 +1,6 @@
 import { AddWatchMode, OpCode, type Stat, WatcherType } from '@corral/model';
 import type { OptionNames } from '@corral/primitives';
-import { onAbort } from '@corral/timing';
+import { AsyncQueue, onAbort } from '@corral/timing';
 import { type CallOptions, SIGNAL_OPTION } from '../call-options.js';
 import { checkOptionNames } from '../check-option.js';
 import type { Context } from '../context.js';
@@ -11,7 +11,6 @@ import { submit } from '../requests/submit.js';
 import type { SessionDriver } from '../session/session-driver.js';
 import type { PersistentListener } from '../watches/persistent-watches.js';
 import type { Resync, WatchEvent } from '../watches/watch-event.js';
-import { AsyncQueue } from './async-queue.js';
 import { watchChildren, watchData } from './watch-value.js';
 
 export interface WatchEventsOptions extends Pick<CallOptions, 'signal'> {

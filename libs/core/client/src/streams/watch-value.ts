@@ -1,4 +1,4 @@
-import { onAbort } from '@corral/timing';
+import { AsyncQueue, onAbort } from '@corral/timing';
 import { type CallOptions, SIGNAL_OPTION } from '../call-options.js';
 import { checkOptionNames } from '../check-option.js';
 import type { Context } from '../context.js';
@@ -8,7 +8,6 @@ import type { Operation } from '../requests/request.js';
 import { unpooled } from '../unpooled.js';
 import type { Watcher } from '../watches/watch-event.js';
 import type { Cancelable, WatchKind } from '../watches/watch-table.js';
-import { AsyncQueue } from './async-queue.js';
 
 /** What is read, and when two readings are the same. */
 interface Subject<T> {

@@ -1,10 +1,9 @@
-import { silentLogger } from '@corral/primitives';
+import { formatHost, silentLogger } from '@corral/primitives';
 import type { SurveyResponse } from '@corral/wire';
 import { Client } from '../client.js';
 import { contextOf } from '../context.js';
 import { UnimplementedError } from '../errors/server-errors.js';
 import type { HostAddress } from '../ports/transport.js';
-import { formatHost } from '../session/connect-string.js';
 import { isConnected } from '../session/connection-state.js';
 import { memberAddresses } from './member-addresses.js';
 import { survey } from './operations.js';

@@ -1,8 +1,8 @@
+import { formatHost } from '@corral/primitives';
 import type { CallOptions } from '../call-options.js';
 import type { Client } from '../client.js';
 import { contextOf } from '../context.js';
 import { undefinedIfMissing } from '../errors/if-missing.js';
-import { formatHost } from '../session/connect-string.js';
 import { sendFourLetterWord } from '../session/four-letter-word.js';
 import { type MemberAddress, memberAddresses } from './member-addresses.js';
 import { type LinkedMember, MEMBER_MS_MAX, MemberLinks } from './member-links.js';

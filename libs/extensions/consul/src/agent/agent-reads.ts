@@ -1,5 +1,5 @@
 import { anyGrant } from '@corral/api/internal';
-import { formatHost } from '@corral/client/internal';
+import { formatHost } from '@corral/primitives';
 import { ownHostName } from '@corral/recipes/internal';
 import { Injectable } from '@nestjs/common';
 import { hash } from 'node:crypto';
@@ -9,11 +9,11 @@ import { type Filter, parseFilter } from '../catalog/filter.js';
 import { agentServiceRow, type HealthRow, nodeRow, SAMPLE_ROW } from '../catalog/rows.js';
 import { type Answer, jsonAnswer, textAnswer } from '../http/answer.js';
 import type { ConsulCall } from '../http/consul-call.js';
+import { ConsulPlatform, Ensemble } from '../platform.js';
 import { BlockingQueries } from '../queries/blocking-queries.js';
 import { EVERYTHING, type ViewDefinition } from '../queries/derived-views.js';
 import type { AgentService } from './agent-index.js';
 import { mayUse, OwnServices } from './own-services.js';
-import { ConsulPlatform, Ensemble } from '../platform.js';
 
 /** These are the states that Serf gives to a member. */
 const MEMBER_STATUS = { alive: 1, failed: 4 };

@@ -1,7 +1,7 @@
-import { inBatches } from '@corral/api/internal';
 import type { Scope } from '@corral/live-config';
 import { checkScope, describeScope, type ReleaseNumbers, ScopeReader } from '@corral/live-config/internal';
 import { type Caller, FeedPool, hasRole } from '@corral/serving';
+import { inBatches } from '@corral/timing';
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import { ConsulPlatform, Ensemble } from '../platform.js';
 import { KeyHistory, type KeysState } from './indexes/key-history.js';

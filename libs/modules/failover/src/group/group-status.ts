@@ -1,6 +1,5 @@
 import { type CallOptions, type Client, ClientClosedError } from '@corral/client';
-import { AsyncQueue } from '@corral/client/internal';
-import { onAbort } from '@corral/timing';
+import { AsyncQueue, onAbort } from '@corral/timing';
 import { type ReplicationRecord, reservationIn } from '../database/replica-state.js';
 import { lagOf, whyNotReady, whyUnsafe } from '../decision/eligibility.js';
 import {

@@ -1,4 +1,4 @@
-import { offLoop } from '@corral/client/internal';
+import { offLoop } from '@corral/timing';
 import { hash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { brotliCompress, brotliCompressSync, brotliDecompressSync, type BrotliOptions, constants } from 'node:zlib';

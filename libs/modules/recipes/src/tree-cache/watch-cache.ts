@@ -1,6 +1,6 @@
 import { type CallOptions, type Client, ClientClosedError } from '@corral/client';
-import { AsyncQueue, checkOptionNames, SIGNAL_OPTION } from '@corral/client/internal';
-import { onAbort } from '@corral/timing';
+import { checkOptionNames, SIGNAL_OPTION } from '@corral/client/internal';
+import { AsyncQueue, onAbort } from '@corral/timing';
 import { TreeCache } from './tree-cache.js';
 
 /**

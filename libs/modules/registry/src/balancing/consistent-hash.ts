@@ -1,6 +1,6 @@
-import { derived32, hash32 } from '@corral/recipes/internal';
+import { derived32, hash32 } from '@corral/primitives';
 import { limits } from '../instance/limits.js';
-import type { Balancer, PoolEntry, PickRequest } from './balancer.js';
+import type { Balancer, PickRequest, PoolEntry } from './balancer.js';
 import type { ConsistentHashStrategy } from './strategy.js';
 
 const REPLICAS_DEFAULT = 100;

@@ -1,4 +1,4 @@
-import { unitOf } from '@corral/recipes/internal';
+import { unitOf } from '@corral/primitives';
 import { regionOf } from '../instance/region.js';
 import { type Balancer, notExcluded, type PickRequest, type PoolEntry } from './balancer.js';
 import { ConsistentHash } from './consistent-hash.js';

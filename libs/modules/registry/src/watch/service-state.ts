@@ -1,4 +1,4 @@
-import { hash64 } from '@corral/recipes/internal';
+import { hash64 } from '@corral/primitives';
 import { type HealthRecord, withRecord } from '../health/health-record.js';
 import { type RegisteredInstance, withHealth } from '../instance/curator-json.js';
 import { type ServiceInstance, takesWork } from '../instance/instance.js';

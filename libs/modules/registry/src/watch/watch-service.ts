@@ -1,5 +1,4 @@
-import { AsyncQueue } from '@corral/client/internal';
-import { linkSignals, onAbort } from '@corral/timing';
+import { AsyncQueue, linkSignals, onAbort } from '@corral/timing';
 import { type InstanceFilter, matchesFilter } from '../instance/instance-filter.js';
 import type { ServiceInstance } from '../instance/instance.js';
 import type { WatchOptions } from '../types.js';

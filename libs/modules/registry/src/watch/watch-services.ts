@@ -1,6 +1,6 @@
 import type { CallOptions, Client, Timers } from '@corral/client';
-import { AsyncQueue, isCurrent, noneIfMissing } from '@corral/client/internal';
-import { linkSignals } from '@corral/timing';
+import { isCurrent, noneIfMissing } from '@corral/client/internal';
+import { AsyncQueue, linkSignals } from '@corral/timing';
 import { RejoinGrace } from '../self-preservation/rejoin-grace.js';
 import type { ServicesUpdate } from './service-update.js';
 

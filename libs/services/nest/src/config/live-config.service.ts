@@ -1,4 +1,3 @@
-import { AsyncQueue } from '@corral/client/internal';
 import type { CloseOptions, ConfigSnapshot, ConfigValue, SubscriptionFailure } from '@corral/live-config';
 import type { Declaration, DeclaredKey } from '@corral/live-config/internal';
 import {
@@ -8,7 +7,7 @@ import {
   ConfigValueMissingError,
   StartReads,
 } from '@corral/sdk/internal';
-import { onAbort } from '@corral/timing';
+import { AsyncQueue, onAbort } from '@corral/timing';
 import type { Type } from '@nestjs/common';
 import { isDeepStrictEqual } from 'node:util';
 import { Observable, Subject, type Subscriber, Subscription, type TeardownLogic } from 'rxjs';

@@ -1,4 +1,4 @@
-import { offLoop } from '@corral/client/internal';
+import { offLoop } from '@corral/timing';
 import type * as Validators from './validate-typed.js';
 
 let loading: Promise<typeof Validators> | undefined;

@@ -3,7 +3,6 @@
  * HTTP, and follows its configuration through a class.
  */
 import 'reflect-metadata';
-import { offLoop } from '@corral/client/internal';
 import {
   ConfigClass,
   ConfigNotReadyError,
@@ -13,6 +12,7 @@ import {
   LiveConfigService,
   OnConfigChange,
 } from '@corral/nest';
+import { offLoop } from '@corral/timing';
 import { Inject, Module, type Provider, type Type } from '@nestjs/common';
 import { HttpAdapterHost, NestFactory } from '@nestjs/core';
 import { FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';

@@ -3,7 +3,6 @@ import {
   EventLog,
   type Feature,
   FromDigits,
-  inBatches,
   IntegerField,
   Journal,
   type Operation,
@@ -11,6 +10,7 @@ import {
 import { Failover, type Transition } from '@corral/failover';
 import type { ServiceInstance } from '@corral/registry';
 import { readable } from '@corral/serving';
+import { inBatches } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';

@@ -1,7 +1,7 @@
 import type { TimelineEvent } from '@corral/api';
-import { inBatches } from '@corral/api/internal';
 import { Registry, type ServiceInstance } from '@corral/registry';
 import { isServiceName } from '@corral/registry/internal';
+import { inBatches } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { RegistryFeeds } from '../../registry/registry-feeds.js';

@@ -1,8 +1,9 @@
-import { inBatches, namesBelow } from '@corral/api/internal';
+import { namesBelow } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
 import { COLLISION_REMEDIES, lastFailureOf, listJobs } from '@corral/recipes/internal';
 import { type NameCollision, readNameCollisions } from '@corral/serving';
+import { inBatches } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { problemOf } from '../../../core/errors/problem-of.js';

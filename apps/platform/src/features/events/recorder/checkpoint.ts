@@ -1,5 +1,6 @@
-import { EVENT_PATHS, inBatches, packList, unpackLists } from '@corral/api/internal';
+import { EVENT_PATHS, packList, unpackLists } from '@corral/api/internal';
 import { type CallOptions, type Client, type Fence, type MultiOperation, ops } from '@corral/client';
+import { inBatches } from '@corral/timing';
 import type { Facts } from '../sources/source.js';
 
 /** Without a fact, the path is removed. */

@@ -1,7 +1,6 @@
-import { inBatches } from '@corral/api/internal';
 import { type Client, NoAuthError, type WatchEvent, type Znode } from '@corral/client';
 import { describeError, type Logger } from '@corral/primitives';
-import type { HostClock } from '@corral/timing';
+import { type HostClock, inBatches } from '@corral/timing';
 import type { Departures } from '../sources/departures.js';
 import type { Source } from '../sources/source.js';
 import { Backlog, copyOf, hasFact, type Observation, type SourcePath } from './backlog.js';

@@ -1,7 +1,6 @@
 import {
   decodeLogHead,
   EVENT_PATHS,
-  inBatches,
   type LogHead,
   newSegment,
   packList,
@@ -12,6 +11,7 @@ import {
 import { type Client, type MultiOperation, ops } from '@corral/client';
 import { undefinedIfMissing } from '@corral/client/internal';
 import { ELECTIONS_UNSEEN_MAX, encodeRecord, epochOf, newerRecordError, type Zxid } from '@corral/primitives';
+import { inBatches } from '@corral/timing';
 import type { InboxFact } from '../sources/journal-sources.js';
 import { Checkpoint, type FactWrite, type FencedCall } from './checkpoint.js';
 

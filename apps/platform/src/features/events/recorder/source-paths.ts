@@ -1,6 +1,6 @@
-import { inBatches } from '@corral/api/internal';
 import { type Client, NoAuthError } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
+import { inBatches } from '@corral/timing';
 import type { Source } from '../sources/source.js';
 import type { SourcePath } from './backlog.js';
 

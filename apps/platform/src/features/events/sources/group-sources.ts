@@ -1,6 +1,6 @@
 import type { Transition } from '@corral/failover';
-import { decodeRecord } from '@corral/primitives';
-import { decodeRuns, hasFailed, hash32, type JobRun, jobRunsPathOf } from '@corral/recipes/internal';
+import { decodeRecord, hash32 } from '@corral/primitives';
+import { decodeRuns, hasFailed, type JobRun, jobRunsPathOf } from '@corral/recipes/internal';
 import type { Layout } from '@corral/registry/internal';
 import { decodeOrder, decodeRoster } from '@corral/sharding/internal';
 import { instanceOfRun } from '../../coordination/instance-of-run.js';

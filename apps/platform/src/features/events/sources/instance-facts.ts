@@ -1,5 +1,5 @@
 import type { Znode } from '@corral/client';
-import { hash32 } from '@corral/recipes/internal';
+import { hash32 } from '@corral/primitives';
 import type { ServiceInstance } from '@corral/registry';
 import {
   healthRecordIn,

@@ -1,5 +1,5 @@
-import { AsyncQueue, uuidFrom } from '@corral/client/internal';
-import { linkSignals, onAbort } from '@corral/timing';
+import { uuidFrom } from '@corral/client/internal';
+import { AsyncQueue, linkSignals, onAbort } from '@corral/timing';
 import type { WatchOptions } from '../../contract/operation.js';
 import { isTransient } from '../../contract/problem.js';
 import type { CallerProgress } from '../../contract/registry/caller-progress.js';

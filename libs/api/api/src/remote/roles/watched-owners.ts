@@ -1,9 +1,8 @@
 import type { CallOptions } from '@corral/client';
-import { AsyncQueue } from '@corral/client/internal';
 import { type Key, keyText } from '@corral/primitives';
 import { keyIndex, type ShardKeys, type ShardOwner } from '@corral/sharding';
 import { FormerOwners, keysIn } from '@corral/sharding/internal';
-import { linkSignals } from '@corral/timing';
+import { AsyncQueue, linkSignals } from '@corral/timing';
 import { isProblem } from '../../contract/problem.js';
 import type { OwnerChanges, OwnerMap } from '../../contract/sharding/responses.js';
 import { FirstState } from './first-state.js';

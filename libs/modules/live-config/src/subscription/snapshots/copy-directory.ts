@@ -1,6 +1,6 @@
-import { offLoop } from '@corral/client/internal';
 import { decodeRecord } from '@corral/primitives';
 import { FileCopy } from '@corral/recipes/internal';
+import { offLoop } from '@corral/timing';
 import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { IntegrityError } from '../../values/errors.js';

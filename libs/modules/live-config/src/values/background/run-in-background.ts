@@ -1,5 +1,5 @@
-import { offLoop } from '@corral/client/internal';
 import { Queue } from '@corral/primitives';
+import { offLoop } from '@corral/timing';
 import { availableParallelism } from 'node:os';
 import * as errors from '../errors.js';
 import { limits } from '../limits.js';
