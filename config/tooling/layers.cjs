@@ -262,7 +262,7 @@ const layers = {
     floor: 'app',
     home: 'apps/console',
     // Only the types of these packages are imported, and the entry point `rules` of serving.
-    mayImport: ['registry', 'live-config', 'failover', 'sharding', 'serving'],
+    mayImport: ['registry', 'live-config', 'failover', 'sharding', 'api', 'serving'],
     typesOf: ['platform'],
     npm: [],
     bundled: [

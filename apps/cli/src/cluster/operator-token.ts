@@ -3,7 +3,8 @@
  * would bring a revoked token back. So `cluster rotate-token` stores the hashes of all that the operator has had, and the files follow the last
  * one. A file never changes the record, because nothing tells an edit by hand from an old copy.
  */
-import { EVERYTHING, hashToken } from '@corral/platform/internal';
+import { hashToken } from '@corral/platform/internal';
+import { EVERYTHING } from '@corral/serving';
 import { type Document, isMap, isSeq, parseDocument } from 'yaml';
 import type { ClusterDirectory } from './cluster-directory.js';
 

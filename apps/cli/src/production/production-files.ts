@@ -1,6 +1,7 @@
+import { hashToken, makeToken } from '@corral/platform/internal';
+import { EVERYTHING } from '@corral/serving';
 import { randomBytes } from 'node:crypto';
 import { Document, visit } from 'yaml';
-import { EVERYTHING, hashToken, makeToken } from '@corral/platform/internal';
 import { type DigestIdentity, makeIdentity } from '../acls/make-identity.js';
 import { CertificateAuthority, type Credentials } from './certificate-authority.js';
 import { memberSettings, platformSettings, type ServerLayout, type Settings } from './secured-settings.js';

@@ -1,4 +1,5 @@
-import type { HostList, JobList, SearchMatches } from '@corral/platform/internal';
+import type { JobList } from '@corral/api';
+import type { HostList, SearchMatches } from '@corral/platform/internal';
 import { ActionIcon, Tooltip } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { Spotlight, spotlight, type SpotlightActionData } from '@mantine/spotlight';

@@ -12,8 +12,6 @@ export * from './contract/coordination/jobs.js';
 export {
   EVENT_KINDS,
   type EventDraft,
-  type EventKind,
-  type EventSubject,
   gapEvent,
   isKindPattern,
   isOfKind,

@@ -6,7 +6,6 @@ export { ACL_POLICY_PATH, AclPolicy, type AclRule, decodeAclPolicy, encodeAclPol
 export {
   CALL_OPTIONS,
   type CallClient,
-  type CallOptions,
   callSignal,
   FENCED_CALL_OPTIONS,
   SIGNAL_OPTION,

@@ -1,5 +1,6 @@
 import { type CallOptions, ClientClosedError } from '@corral/client';
-import { type CallClient, checkOptionNames, type OptionNames, withinTimeout } from '@corral/client/internal';
+import { type CallClient, checkOptionNames, withinTimeout } from '@corral/client/internal';
+import type { OptionNames } from '@corral/primitives';
 import { unlessAborted } from '@corral/timing';
 import type { Active, GroupStatus } from './group/group-status.js';
 

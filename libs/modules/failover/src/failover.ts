@@ -4,12 +4,11 @@ import {
   checkClient,
   checkOptionNames,
   noneIfMissing,
-  type OptionNames,
   SIGNAL_OPTION,
   undefinedIfMissing,
   withinTimeout,
 } from '@corral/client/internal';
-import { encodeRecord } from '@corral/primitives';
+import { encodeRecord, type OptionNames } from '@corral/primitives';
 import { unlessAborted } from '@corral/timing';
 import { hostname } from 'node:os';
 import { ActiveConnection, type ConnectionOptions } from './active-connection.js';

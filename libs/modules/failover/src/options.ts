@@ -1,13 +1,7 @@
 import { InvalidOptionError, type Logger } from '@corral/client';
-import {
-  checkFunction,
-  checkOneOf,
-  checkOptionNames,
-  checkWhole,
-  logWarnings,
-  type OptionNames,
-} from '@corral/client/internal';
+import { checkFunction, checkOneOf, checkOptionNames, checkWhole, logWarnings } from '@corral/client/internal';
 import { pathFault } from '@corral/model';
+import type { OptionNames } from '@corral/primitives';
 import type { ProcessReference } from '@corral/recipes';
 import {
   checkProcessReference,

@@ -31,11 +31,9 @@ export {
   INCARNATION_RULE,
   isIncarnation,
   newIncarnation,
-  newProcessIdentity,
   ownHostAddresses,
   ownHostName,
   PROCESS_REFERENCE_OPTIONS,
-  type ProcessIdentity,
 } from './process/process-identity.js';
 export { Reach, withConfigScope } from './process/reach.js';
 export { addressTowards } from './process/route-address.js';

@@ -1,6 +1,6 @@
 import { AgentSetupError, type DriverName, readAgentConfig, runFailoverAgent } from '@corral/agent';
 import { Client, InvalidOptionError } from '@corral/client';
-import { newProcessIdentity } from '@corral/recipes/internal';
+import { newProcessIdentity } from '@corral/recipes';
 import { CommandFailedError, UsageError } from '../../command.js';
 import { connectOptionsOf } from '../../ensemble/connect-options.js';
 import type { ConnectionOptions } from '../../ensemble/connection-options.js';

@@ -1,6 +1,5 @@
 import { FailoverProxy, parseAddress } from '@corral/agent';
-import { unlessMissing } from '@corral/api';
-import { isTransient } from '@corral/api/internal';
+import { isTransient, unlessMissing } from '@corral/api';
 import { CallTimeoutError } from '@corral/client';
 import type { GroupStatus } from '@corral/failover';
 import { PlatformUnreachableError } from '@corral/platform-client';

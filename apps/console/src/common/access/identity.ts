@@ -1,4 +1,5 @@
-import type { Grant, Me, Role } from '@corral/platform/internal';
+import type { Me } from '@corral/platform/internal';
+import type { Grant, Role } from '@corral/serving';
 import { hasRole, type Subject as PlatformSubject } from '@corral/serving/rules';
 import { createContext, useContext } from 'react';
 

@@ -1,4 +1,4 @@
-import type { EventPage, TimelineEvent } from '@corral/platform/internal';
+import type { EventPage, TimelineEvent } from '@corral/api';
 import { Alert, Anchor, Skeleton, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from 'wouter';

@@ -1,4 +1,4 @@
-import type { InstanceState } from '@corral/platform/internal';
+import type { InstanceState } from '@corral/serving/rules';
 import { INSTANCE_STATES } from './instance-state.js';
 import classes from './instances-bar.module.css';
 import { CONDITION_COLORS, type ServiceStatus } from './summary.js';

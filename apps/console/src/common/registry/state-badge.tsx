@@ -1,4 +1,4 @@
-import type { InstanceState } from '@corral/platform/internal';
+import type { InstanceState } from '@corral/serving/rules';
 import { Dot } from '../ui/dot.js';
 import { INSTANCE_STATES } from './instance-state.js';
 

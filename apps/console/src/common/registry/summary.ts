@@ -1,7 +1,8 @@
-import type { ConditionList, ServiceCondition, ServiceSummaries, ServiceSummary } from '@corral/platform/internal';
+import type { ServiceSummaries, ServiceSummary } from '@corral/api';
+import type { ConditionList, ServiceCondition } from '@corral/platform/internal';
 import { useMemo } from 'react';
 import { useAnswer } from '../api/use-answer.js';
-import { type Live } from '../live/live-source.js';
+import type { Live } from '../live/live-source.js';
 import { useLive } from '../live/use-live.js';
 
 const REFRESH_MS = 2_000;

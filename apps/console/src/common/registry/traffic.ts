@@ -1,4 +1,4 @@
-import type { ServiceTraffic } from '@corral/platform/internal';
+import type { ServiceTraffic } from '@corral/api';
 import { useQueries } from '@tanstack/react-query';
 import { useIsConfirmed } from '../api/freshness.js';
 import { path, request } from '../api/request.js';

@@ -1,5 +1,5 @@
 /** Puts counts, ids and places into words. */
-import type { EventSubject } from '@corral/platform/internal';
+import type { EventSubject } from '@corral/api';
 import { path } from '../api/request.js';
 
 /** Where the console shows it. */

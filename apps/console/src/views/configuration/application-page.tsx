@@ -1,5 +1,5 @@
+import type { SubscriberList } from '@corral/api';
 import type { ScopeStatus } from '@corral/live-config';
-import type { SubscriberList } from '@corral/platform/internal';
 import { Badge, Button, Checkbox, Loader, Tabs, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../common/access/identity.js';

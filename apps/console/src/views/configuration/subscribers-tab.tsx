@@ -1,5 +1,5 @@
+import type { Subscriber } from '@corral/api';
 import type { EndedSubscriber } from '@corral/live-config';
-import type { Subscriber } from '@corral/platform/internal';
 import { Stack, Text } from '@mantine/core';
 import { type Column, Table } from '../../common/table/table.js';
 import { Ago } from '../../common/ui/ago.js';

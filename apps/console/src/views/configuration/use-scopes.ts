@@ -1,4 +1,5 @@
-import type { ApplicationSummaries, SubscriberList } from '@corral/platform/internal';
+import type { SubscriberList } from '@corral/api';
+import type { ApplicationSummaries } from '@corral/platform/internal';
 import { type Answer, useAnswer } from '../../common/api/use-answer.js';
 import { apiOf, type Scope } from './scope.js';
 

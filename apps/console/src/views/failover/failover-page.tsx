@@ -1,5 +1,5 @@
+import type { ContenderInfo, HoldersState } from '@corral/api';
 import type { GroupStatus } from '@corral/failover';
-import type { ContenderInfo, HoldersState } from '@corral/platform/internal';
 import {
   Anchor,
   Badge,

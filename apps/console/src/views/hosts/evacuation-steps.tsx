@@ -1,4 +1,4 @@
-import type { Evacuation } from '@corral/platform/internal';
+import type { Evacuation } from '@corral/api';
 import { Alert, Text } from '@mantine/core';
 import { useIsConfirmed } from '../../common/api/freshness.js';
 import { Dot } from '../../common/ui/dot.js';

@@ -1,4 +1,4 @@
-import type { Evacuation } from '@corral/platform/internal';
+import type { Evacuation } from '@corral/api';
 import { Button, NumberInput, Skeleton, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';

@@ -1,4 +1,4 @@
-import type { EvacuationList } from '@corral/platform/internal';
+import type { EvacuationList } from '@corral/api';
 import { type Answer, useAnswer } from '../../common/api/use-answer.js';
 
 const REFRESH_MS = 3_000;

@@ -1,5 +1,6 @@
+import type { RolloutList } from '@corral/api';
 import type { Approval } from '@corral/live-config';
-import type { EnsembleSeries, EnsembleView, MemberView, ProblemList, RolloutList } from '@corral/platform/internal';
+import type { EnsembleSeries, EnsembleView, MemberView, ProblemList } from '@corral/platform/internal';
 import { Anchor, Badge, Group, Progress, SimpleGrid, Stack, Text } from '@mantine/core';
 import { mdiAlert, mdiCrown, mdiDatabase, mdiEye } from '@mdi/js';
 import { useMemo } from 'react';

@@ -1,4 +1,5 @@
-import type { MemberView, ProblemView, ServiceSummary } from '@corral/platform/internal';
+import type { ServiceSummary } from '@corral/api';
+import type { MemberView, ProblemView } from '@corral/platform/internal';
 import { Alert, Anchor, Group, List, Text } from '@mantine/core';
 import { mdiAlertCircle, mdiCheckCircle } from '@mdi/js';
 import { Link } from 'wouter';

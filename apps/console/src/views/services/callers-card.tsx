@@ -1,4 +1,4 @@
-import type { ServiceSummaries } from '@corral/platform/internal';
+import type { ServiceSummaries } from '@corral/api';
 import type { ServiceCallers } from '@corral/registry';
 import { Anchor, Skeleton, Text } from '@mantine/core';
 import { useState } from 'react';

@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '@corral/platform/internal';
+import type { TimelineEvent } from '@corral/api';
 import { SegmentedControl, Skeleton, Text } from '@mantine/core';
 import { useElementSize } from '@mantine/hooks';
 import { useEvents } from '../../common/events/event-list.js';

@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '@corral/platform/internal';
+import type { TimelineEvent } from '@corral/api';
 
 /** The number of healthy instances from this time on. */
 export interface HealthStep {

@@ -1,4 +1,4 @@
-import type { CheckResult } from '@corral/platform/internal';
+import type { CheckResult } from '@corral/api';
 import type { CheckState, ServiceInstance } from '@corral/registry';
 import { stateOf } from '@corral/serving/rules';
 import { Alert, Code, Drawer, Group, Stack } from '@mantine/core';

@@ -1,6 +1,6 @@
-import type { CheckResult, InstanceState, Subscriber } from '@corral/platform/internal';
+import type { CheckResult, Subscriber } from '@corral/api';
 import type { ServiceInstance } from '@corral/registry';
-import { stateOf } from '@corral/serving/rules';
+import { type InstanceState, stateOf } from '@corral/serving/rules';
 import { Chip, Group, Text } from '@mantine/core';
 import { useMemo } from 'react';
 import { path } from '../../common/api/request.js';

@@ -1,4 +1,4 @@
-import type { InstanceChanges, InstanceList } from '@corral/platform/internal';
+import type { InstanceChanges, InstanceList } from '@corral/api';
 import type { ServiceInstance } from '@corral/registry';
 import type { LiveEvent } from '../../common/live/read-events.js';
 

@@ -1,4 +1,5 @@
-import type { InstanceEvent, InstanceState } from '@corral/platform/internal';
+import type { InstanceEvent } from '@corral/platform/internal';
+import type { InstanceState } from '@corral/serving/rules';
 import { groupBy } from '../../common/group-by.js';
 
 /** A time in which an instance had one state. */

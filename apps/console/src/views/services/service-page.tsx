@@ -1,4 +1,4 @@
-import type { CheckResult, CheckResults, SubscriberList } from '@corral/platform/internal';
+import type { CheckResult, CheckResults, SubscriberList } from '@corral/api';
 import type { ServiceInstance } from '@corral/registry';
 import { stateOf } from '@corral/serving/rules';
 import { Alert, Badge, SimpleGrid, Skeleton, Stack, Text } from '@mantine/core';

@@ -1,4 +1,4 @@
-import type { NamedTraffic, ServiceTraffic, TrafficFigures } from '@corral/platform/internal';
+import type { NamedTraffic, ServiceTraffic, TrafficFigures } from '@corral/api';
 import { SimpleGrid, Table, Text } from '@mantine/core';
 import { useEffect, useState } from 'react';
 import { useEvents } from '../../common/events/event-list.js';

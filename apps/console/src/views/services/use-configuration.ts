@@ -1,4 +1,5 @@
-import type { ApplicationSummaries, ApplicationSummary, Subscriber, SubscriberList } from '@corral/platform/internal';
+import type { Subscriber, SubscriberList } from '@corral/api';
+import type { ApplicationSummaries, ApplicationSummary } from '@corral/platform/internal';
 import type { ServiceInstance } from '@corral/registry';
 import { useQueries } from '@tanstack/react-query';
 import { useMemo } from 'react';

@@ -1,4 +1,4 @@
-import type { OwnerChanges, OwnerView } from '@corral/platform/internal';
+import type { OwnerChanges, OwnerView } from '@corral/api';
 import type { LiveEvent } from '../../common/live/read-events.js';
 
 /** The owners of all shards, by shard, in the order of the group. */

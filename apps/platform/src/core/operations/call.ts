@@ -1,5 +1,6 @@
-import type { LongPollQuery, Subject } from '@corral/api/internal';
+import type { LongPollQuery } from '@corral/api/internal';
 import type { Requester } from '@corral/serving';
+import type { Subject } from '@corral/serving/rules';
 import type { Feed, FeedEvent } from '../feeds/feed.js';
 
 /** An authenticated HTTP request or gRPC call, as an operation sees it. */

@@ -1,7 +1,7 @@
 import type { ProblemKind } from '@corral/api';
-import type { Subject } from '@corral/api/internal';
 import type { Audit } from '@corral/primitives';
 import { ANONYMOUS, type Requester } from '@corral/serving';
+import type { Subject } from '@corral/serving/rules';
 
 /** A request that is refused with one of these problems is recorded even if it is a read. */
 const REFUSALS: ReadonlySet<string | undefined> = new Set<ProblemKind>([

@@ -1,6 +1,7 @@
 import type { EventSubject, TimelineEvent } from '@corral/api';
-import { EventLog, type EventOperations, EVENTS, type Subject, theNamespace } from '@corral/api/internal';
+import { EventLog, type EventOperations, EVENTS, theNamespace } from '@corral/api/internal';
 import { type Caller, mayDo } from '@corral/serving';
+import type { Subject } from '@corral/serving/rules';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';

@@ -1,4 +1,5 @@
-import { type EventLog, isKindPattern, type TimelineEvent } from '@corral/api/internal';
+import type { TimelineEvent } from '@corral/api';
+import { type EventLog, isKindPattern } from '@corral/api/internal';
 import type { Client, Timers } from '@corral/client';
 import { PlatformJob, type Term as JobTerm } from '@corral/presence';
 import { backoffMs, describeError, jitteredMs, type Logger } from '@corral/primitives';

@@ -1,6 +1,7 @@
 import type { ProblemKind } from '@corral/api';
-import { CALLER_HEADER, type Subject } from '@corral/api/internal';
+import { CALLER_HEADER } from '@corral/api/internal';
 import { ANONYMOUS, type Caller } from '@corral/serving';
+import type { Subject } from '@corral/serving/rules';
 import type { HostClock } from '@corral/timing';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { Socket } from 'node:net';

@@ -1,6 +1,7 @@
-import { CALLER_HEADER, type LongPollQuery, type Subject, waitMsOf } from '@corral/api/internal';
+import { CALLER_HEADER, type LongPollQuery, waitMsOf } from '@corral/api/internal';
 import { unpooled } from '@corral/client/internal';
 import { ANONYMOUS, type Caller, onceForEach } from '@corral/serving';
+import type { Subject } from '@corral/serving/rules';
 import type { HostClock } from '@corral/timing';
 import type { Socket } from 'node:net';
 import type { Admission, ArrivingCall } from '../../core/admission/admission-control.js';

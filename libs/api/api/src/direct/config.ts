@@ -1,15 +1,15 @@
-import type {
-  ConfigStoreOptions,
-  DocumentChange,
-  NamespacePolicy,
-  ReleaseRequest,
-  RolloutSpec,
-  Scope,
+import {
+  ConfigStore,
+  type ConfigStoreOptions,
+  type DocumentChange,
+  type NamespacePolicy,
+  type ReleaseRequest,
+  type RolloutSpec,
+  type Scope,
 } from '@corral/live-config';
 import {
   CALLER,
   choicesUnder,
-  ConfigStore,
   documentId,
   judgingOf,
   trafficTargetValidators,

@@ -1,6 +1,5 @@
 /** Reads many scopes for one request, because a client that asked for each would wait for a round trip each time. */
-import type { ConfigStore, Scope } from '@corral/live-config';
-import type { SubscriberInfo } from '@corral/live-config/internal';
+import type { ConfigStore, Scope, SubscriberInfo } from '@corral/live-config';
 import { inBatches } from '@corral/timing';
 import type { NamespaceContents, Rejection, ScopeContents, ScopeList } from '../contract/config/responses.js';
 import { DEFAULTS } from '../contract/config/scope.js';

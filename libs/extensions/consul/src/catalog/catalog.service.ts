@@ -1,5 +1,6 @@
-import { anyGrant, invalidField, type Subject } from '@corral/api/internal';
+import { anyGrant, invalidField } from '@corral/api/internal';
 import { type Caller, mayDo, onceForEach } from '@corral/serving';
+import type { Subject } from '@corral/serving/rules';
 import { Injectable } from '@nestjs/common';
 import { hash } from 'node:crypto';
 import { type Answer, jsonAnswer } from '../http/answer.js';

@@ -1,8 +1,8 @@
-import type { Subject } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { Registry, type ServiceInstance, type ServiceView } from '@corral/registry';
 import { hasHostAnswered, type StoredResult, storedResults } from '@corral/registry/internal';
 import { AllServices, type Caller, isOfferedAt, mayDo, onceForEach } from '@corral/serving';
+import type { Subject } from '@corral/serving/rules';
 import { keepTrying, type RetryPolicy } from '@corral/timing';
 import { Injectable, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';

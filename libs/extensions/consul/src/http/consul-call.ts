@@ -1,7 +1,8 @@
 import { ProblemError } from '@corral/api';
-import { invalidField, type RateClass, type Subject } from '@corral/api/internal';
+import { invalidField, type RateClass } from '@corral/api/internal';
 import { hostIn } from '@corral/registry/internal';
 import { ANONYMOUS, authorize, type Caller, type Requester } from '@corral/serving';
+import type { Subject } from '@corral/serving/rules';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { isIP, type Socket } from 'node:net';
 import type { Answer } from './answer.js';

@@ -1,6 +1,7 @@
 import type { CallOptions, Client } from '@corral/client';
-import { checkOptionNames, type OptionNames, SIGNAL_OPTION, withinTimeout } from '@corral/client/internal';
+import { checkOptionNames, SIGNAL_OPTION, withinTimeout } from '@corral/client/internal';
 import { childPath, nodeName } from '@corral/model';
+import type { OptionNames } from '@corral/primitives';
 import { onAbort, unlessAborted } from '@corral/timing';
 import { checkPlace } from '../check-path.js';
 import { type Codec, InvalidValueError, ZnodeCodec } from '../shared-value/codec.js';

@@ -14,12 +14,11 @@ import {
   checkFunction,
   checkOptionNames,
   checkPositive,
-  type OptionNames,
   SIGNAL_OPTION,
   withinTimeout,
 } from '@corral/client/internal';
 import { childPath, nodeName } from '@corral/model';
-import { encodeRecord } from '@corral/primitives';
+import { encodeRecord, type OptionNames } from '@corral/primitives';
 import { randomUUID } from 'node:crypto';
 import { checkPlace, pathOfId } from '../check-path.js';
 import { isOvertaken } from '../compare-and-set.js';

@@ -6,16 +6,9 @@ import {
   InvalidOptionError,
   NoNodeError,
 } from '@corral/client';
-import {
-  CALL_OPTIONS,
-  checkFunction,
-  checkOptionNames,
-  checkPositive,
-  type OptionNames,
-  withinTimeout,
-} from '@corral/client/internal';
+import { CALL_OPTIONS, checkFunction, checkOptionNames, checkPositive, withinTimeout } from '@corral/client/internal';
 import { childPath } from '@corral/model';
-import { messageOf } from '@corral/primitives';
+import { messageOf, type OptionNames } from '@corral/primitives';
 import { unlessAborted, untilAborted } from '@corral/timing';
 import { randomUUID } from 'node:crypto';
 import { Election } from '../election/election.js';

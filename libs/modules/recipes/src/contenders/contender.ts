@@ -10,8 +10,8 @@ import {
   TooManyRequestsError,
   type ZnodeData,
 } from '@corral/client';
-import type { OptionNames } from '@corral/client/internal';
 import { childPath, parentPath } from '@corral/model';
+import type { OptionNames } from '@corral/primitives';
 import { onAbort } from '@corral/timing';
 import { hostname } from 'node:os';
 import { pauseWhileOpen } from '../pause.js';

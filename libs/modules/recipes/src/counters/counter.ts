@@ -1,5 +1,6 @@
 import type { CallOptions, Client, Znode } from '@corral/client';
-import { checkOneOf, checkOptionNames, type OptionNames, withinTimeout } from '@corral/client/internal';
+import { checkOneOf, checkOptionNames, withinTimeout } from '@corral/client/internal';
+import type { OptionNames } from '@corral/primitives';
 import { randomBytes } from 'node:crypto';
 import { checkPlace } from '../check-path.js';
 import { ForeignZnodeError } from '../contenders/contender.js';

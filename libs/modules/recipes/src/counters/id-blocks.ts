@@ -1,5 +1,6 @@
 import { type CallOptions, type Client, ConnectionLossError, SessionExpiredError } from '@corral/client';
-import { checkOptionNames, checkPositive, type OptionNames, withinTimeout } from '@corral/client/internal';
+import { checkOptionNames, checkPositive, withinTimeout } from '@corral/client/internal';
+import type { OptionNames } from '@corral/primitives';
 import { unlessAborted } from '@corral/timing';
 import { Counter } from './counter.js';
 

@@ -1,6 +1,7 @@
 import { type CallOptions, type Client, FencedError, NodeExistsError } from '@corral/client';
-import { checkFunction, checkOptionNames, checkWhole, type OptionNames, withinTimeout } from '@corral/client/internal';
+import { checkFunction, checkOptionNames, checkWhole, withinTimeout } from '@corral/client/internal';
 import { childPath } from '@corral/model';
+import type { OptionNames } from '@corral/primitives';
 import { unlessAborted } from '@corral/timing';
 import { randomInt } from 'node:crypto';
 import { checkPlace } from '../check-path.js';

@@ -1,13 +1,7 @@
 import { type CallOptions, type Client, FencedError } from '@corral/client';
-import {
-  checkFunction,
-  checkOneOf,
-  checkOptionNames,
-  type OptionNames,
-  SIGNAL_OPTION,
-  withinTimeout,
-} from '@corral/client/internal';
+import { checkFunction, checkOneOf, checkOptionNames, SIGNAL_OPTION, withinTimeout } from '@corral/client/internal';
 import { childPath } from '@corral/model';
+import type { OptionNames } from '@corral/primitives';
 import { checkPlace } from '../check-path.js';
 import { inOrder } from '../contenders/contender-order.js';
 import { ContenderQueue } from '../contenders/contender-queue.js';

@@ -8,15 +8,9 @@ import {
   ops,
   type ZnodeData,
 } from '@corral/client';
-import {
-  CALL_OPTIONS,
-  checkOptionNames,
-  checkPositive,
-  type OptionNames,
-  SIGNAL_OPTION,
-  withinTimeout,
-} from '@corral/client/internal';
+import { CALL_OPTIONS, checkOptionNames, checkPositive, SIGNAL_OPTION, withinTimeout } from '@corral/client/internal';
 import { childPath } from '@corral/model';
+import type { OptionNames } from '@corral/primitives';
 import { unlessAborted } from '@corral/timing';
 import { randomUUID } from 'node:crypto';
 import { checkPlace } from '../check-path.js';

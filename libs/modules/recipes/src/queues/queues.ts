@@ -1,12 +1,6 @@
-import { type CallOptions, type Client } from '@corral/client';
-import {
-  CALL_OPTIONS,
-  checkFunction,
-  checkNumber,
-  checkOptionNames,
-  checkWhole,
-  type OptionNames,
-} from '@corral/client/internal';
+import type { CallOptions, Client } from '@corral/client';
+import { CALL_OPTIONS, checkFunction, checkNumber, checkOptionNames, checkWhole } from '@corral/client/internal';
+import type { OptionNames } from '@corral/primitives';
 import { MessageQueue, QUEUE_OPTIONS, type QueueOptions } from './message-queue.js';
 
 const PRIORITY = 100;

@@ -1,14 +1,9 @@
-import { type CallOptions, type Client, type FencedCallOptions, type Znode } from '@corral/client';
-import {
-  checkOptionNames,
-  FENCED_CALL_OPTIONS,
-  type OptionNames,
-  SIGNAL_OPTION,
-  withinTimeout,
-} from '@corral/client/internal';
+import type { CallOptions, Client, FencedCallOptions, Znode } from '@corral/client';
+import { checkOptionNames, FENCED_CALL_OPTIONS, SIGNAL_OPTION, withinTimeout } from '@corral/client/internal';
+import type { OptionNames } from '@corral/primitives';
 import { checkPlace } from '../check-path.js';
-import { type Codec, type InvalidValueError, ZnodeCodec } from './codec.js';
 import { deleteIfAny, type FindWrite, readLatest, updateZnode } from '../update-znode.js';
+import { type Codec, type InvalidValueError, ZnodeCodec } from './codec.js';
 
 export interface SharedValueOptions<T> {
   /** The codec of the value. Default: JSON, without validation. */

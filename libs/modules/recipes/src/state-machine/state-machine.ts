@@ -1,14 +1,13 @@
-import { randomUUID } from 'node:crypto';
-import { type CallOptions, type Client, type FencedCallOptions, type Znode } from '@corral/client';
+import type { CallOptions, Client, FencedCallOptions, Znode } from '@corral/client';
 import {
   checkFunction,
   checkOptionNames,
   checkPositive,
   FENCED_CALL_OPTIONS,
-  type OptionNames,
   withinTimeout,
 } from '@corral/client/internal';
-import { encodeRecord } from '@corral/primitives';
+import { encodeRecord, type OptionNames } from '@corral/primitives';
+import { randomUUID } from 'node:crypto';
 import { checkPlace } from '../check-path.js';
 import { readRecord } from '../read-record.js';
 import { deleteIfAny, readLatest, updateZnode, type ZnodeChange } from '../update-znode.js';

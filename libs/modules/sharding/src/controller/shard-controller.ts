@@ -1,6 +1,6 @@
 import { type CallOptions, type Client, ClientClosedError, type Fence, FencedError, ops } from '@corral/client';
-import { checkOptionNames, logWarnings, type OptionNames } from '@corral/client/internal';
-import { describeError, type Logger } from '@corral/primitives';
+import { checkOptionNames, logWarnings } from '@corral/client/internal';
+import { describeError, type Logger, type OptionNames } from '@corral/primitives';
 import { Election, type Grant } from '@corral/recipes';
 import { keepTrying, onAbort, pause, type RetryPolicy } from '@corral/timing';
 import { partChanges } from '../encoding/assignment-parts.js';

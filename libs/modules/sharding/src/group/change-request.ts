@@ -1,5 +1,6 @@
 import { InvalidOptionError } from '@corral/client';
-import { checkOptionNames, type OptionNames } from '@corral/client/internal';
+import { checkOptionNames } from '@corral/client/internal';
+import type { OptionNames } from '@corral/primitives';
 import { shardCountOf, shardsOf } from '../keys/shards-of.js';
 import type { Pin } from '../model/assignment.js';
 import { checkFlag, checkTexts } from '../model/check-values.js';

@@ -1,5 +1,6 @@
 import { InvalidOptionError } from '@corral/client';
-import { checkOptionNames, checkWhole, type OptionNames } from '@corral/client/internal';
+import { checkOptionNames, checkWhole } from '@corral/client/internal';
+import type { OptionNames } from '@corral/primitives';
 import { compareKeys } from '../keys/key-index.js';
 import { shardCountOf, shardsOf } from '../keys/shards-of.js';
 import { nextRoleIn } from '../schedule/role-graph.js';

@@ -1,6 +1,6 @@
 import { type Client, ClientClosedError, InvalidOptionError } from '@corral/client';
-import { checkFunction, checkOneOf, checkOptionNames, logWarnings, type OptionNames } from '@corral/client/internal';
-import { describeError, type Logger } from '@corral/primitives';
+import { checkFunction, checkOneOf, checkOptionNames, logWarnings } from '@corral/client/internal';
+import { describeError, type Logger, type OptionNames } from '@corral/primitives';
 import { type Grant, Mutex } from '@corral/recipes';
 import { checkProcessReference, ownHostName, PROCESS_REFERENCE_OPTIONS } from '@corral/recipes/internal';
 import { keepTrying, onAbort, pause, type RetryPolicy } from '@corral/timing';

@@ -1,4 +1,5 @@
-import type { Declaration, DeclaredKey } from '@corral/live-config/internal';
+import type { DeclaredKey } from '@corral/live-config';
+import type { Declaration } from '@corral/live-config/internal';
 import { declarationOfKeys, keySchemaOf, keysOfSchema } from '@corral/sdk/internal';
 import { Inject, Injectable, type OnModuleInit } from '@nestjs/common';
 import { DiscoveryService } from '@nestjs/core';

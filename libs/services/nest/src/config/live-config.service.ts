@@ -1,5 +1,5 @@
-import type { CloseOptions, ConfigSnapshot, ConfigValue, SubscriptionFailure } from '@corral/live-config';
-import type { Declaration, DeclaredKey } from '@corral/live-config/internal';
+import type { CloseOptions, ConfigSnapshot, ConfigValue, DeclaredKey, SubscriptionFailure } from '@corral/live-config';
+import type { Declaration } from '@corral/live-config/internal';
 import {
   ChangeHandlers,
   type ConfigSource,

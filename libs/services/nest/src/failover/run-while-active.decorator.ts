@@ -1,4 +1,5 @@
-import { type ActiveMethodOptions, checkJobName } from '@corral/sdk/internal';
+import type { ActiveMethodOptions } from '@corral/sdk';
+import { checkJobName } from '@corral/sdk/internal';
 import { MethodMarks } from '../method-marks.js';
 
 interface ActiveMethod {

@@ -1,4 +1,5 @@
-import { Connection, notReadyReason, type ReadinessOptions, ServerActivity } from '@corral/sdk/internal';
+import type { ReadinessOptions } from '@corral/sdk';
+import { Connection, notReadyReason, ServerActivity } from '@corral/sdk/internal';
 import { Injectable } from '@nestjs/common';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
 

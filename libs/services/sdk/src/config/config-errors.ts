@@ -1,4 +1,4 @@
-import { ConfigNotReadyError } from '@corral/live-config/internal';
+import { ConfigNotReadyError } from '@corral/live-config';
 import { messageOf } from '@corral/primitives';
 
 /** An invalid value, by its dotted path: `pricing.discountPercent`. */

@@ -1,11 +1,6 @@
 /** Derives the keys that a process declares from its schemas. */
-import {
-  type Declaration,
-  type DeclaredKey,
-  looksSecret,
-  namesSecret,
-  textOfValue,
-} from '@corral/live-config/internal';
+import type { DeclaredKey } from '@corral/live-config';
+import { type Declaration, looksSecret, namesSecret, textOfValue } from '@corral/live-config/internal';
 import type { StandardJSONSchemaV1 } from '@standard-schema/spec';
 import type { Schema } from './schema-values.js';
 

@@ -1,7 +1,6 @@
 /** The local mode runs the test kit's member in this process, so that every feature keeps its real rules. */
 import { InvalidOptionError } from '@corral/client';
-import type { Scope } from '@corral/live-config';
-import { publish } from '@corral/live-config/internal';
+import { publish, type Scope } from '@corral/live-config';
 import { decodeText, type Logger, messageOf } from '@corral/primitives';
 import type { InstanceSpec } from '@corral/registry';
 import { readFileSync, unwatchFile, watchFile } from 'node:fs';

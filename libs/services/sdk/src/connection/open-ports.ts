@@ -2,7 +2,7 @@ import { directApi } from '@corral/api';
 import { answerTraffic } from '@corral/api/internal';
 import { Client } from '@corral/client';
 import type { Failover } from '@corral/failover';
-import { subscribe } from '@corral/live-config/internal';
+import { subscribe } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 import { Registry, type RegistryOptions } from '@corral/registry';
 import type { CorralUses } from '../corral-options.js';

@@ -1,7 +1,8 @@
 import type { TrafficSource } from '@corral/api/internal';
 import { systemTimers } from '@corral/client';
 import { type Logger, messageOf } from '@corral/primitives';
-import { addressTowards, ownHostAddresses, type ProcessIdentity, withConfigScope } from '@corral/recipes/internal';
+import type { ProcessIdentity } from '@corral/recipes';
+import { addressTowards, ownHostAddresses, withConfigScope } from '@corral/recipes/internal';
 import { networkProbes } from '@corral/registry/internal';
 import { isGuest } from '../connection/guest.js';
 import type { ServerActivity } from '../lifecycle/server-activity.js';

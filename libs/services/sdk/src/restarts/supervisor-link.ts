@@ -1,15 +1,15 @@
 /** The application's side of a supervisor. That is the subscriber, so that a canary keeps its seat while it restarts. */
-import type {
-  ConfigSnapshot,
-  RequestOutcome,
-  SnapshotHandler,
-  SubscribeOptions,
-  SubscriptionFailure,
+import {
+  ConfigNotReadyError,
+  type ConfigSnapshot,
+  type RequestOutcome,
+  type SnapshotHandler,
+  type SubscribeOptions,
+  type SubscriptionFailure,
 } from '@corral/live-config';
 import {
   CLASS_COUNT,
   classOf,
-  ConfigNotReadyError,
   type Declaration,
   isCall,
   OTHER_CALLS,

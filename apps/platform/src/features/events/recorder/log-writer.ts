@@ -1,3 +1,4 @@
+import type { TimelineEvent } from '@corral/api';
 import {
   decodeLogHead,
   EVENT_PATHS,
@@ -5,7 +6,6 @@ import {
   newSegment,
   packList,
   segmentsOf,
-  type TimelineEvent,
   unpackLists,
 } from '@corral/api/internal';
 import { type Client, type MultiOperation, ops } from '@corral/client';

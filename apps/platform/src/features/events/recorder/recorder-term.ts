@@ -1,4 +1,5 @@
-import { gapEvent, STORM_EVENTS_MIN, type TimelineEvent } from '@corral/api/internal';
+import type { TimelineEvent } from '@corral/api';
+import { gapEvent, STORM_EVENTS_MIN } from '@corral/api/internal';
 import type { Client } from '@corral/client';
 import { epochOf, type Zxid, zxidOf } from '@corral/primitives';
 import type { HostClock } from '@corral/timing';

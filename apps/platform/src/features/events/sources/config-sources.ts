@@ -1,4 +1,4 @@
-import type { EventSubject } from '@corral/api/internal';
+import type { EventSubject } from '@corral/api';
 import type { Client } from '@corral/client';
 import { IntegrityError } from '@corral/live-config';
 import {

@@ -1,5 +1,5 @@
-import type { ServiceSummary } from '@corral/api';
-import { type EventKind, EventLog, type TimelineEvent } from '@corral/api/internal';
+import type { EventKind, ServiceSummary, TimelineEvent } from '@corral/api';
+import { EventLog } from '@corral/api/internal';
 import { Listeners } from '@corral/primitives';
 import { Registry, type ServiceInstance } from '@corral/registry';
 import { AllServices } from '@corral/serving';

@@ -14,7 +14,7 @@ import {
   RolloutActiveError,
   TooLargeError,
   ValidationError,
-} from '@corral/live-config/internal';
+} from '@corral/live-config';
 import { invalidField, ProblemError } from '../problem.js';
 
 export function configProblem(error: unknown): ProblemError | undefined {

@@ -7,8 +7,9 @@ import type {
   ReleaseInfo,
   ReleasePlan,
   ScopeStatus,
+  SubscriberInfo,
 } from '@corral/live-config';
-import type { CountQuestion, DocumentInfo, StoredDocument, Soak, SubscriberInfo } from '@corral/live-config/internal';
+import type { CountQuestion, DocumentInfo, Soak, StoredDocument } from '@corral/live-config/internal';
 import type { ProblemKind } from '../problem.js';
 
 /** An effective configuration as JSON. */

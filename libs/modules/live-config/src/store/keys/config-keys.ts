@@ -1,4 +1,5 @@
-import { type CallOptions, callSignal } from '@corral/client/internal';
+import type { CallOptions } from '@corral/client';
+import { callSignal } from '@corral/client/internal';
 import { ErrorCode } from '@corral/model';
 import { isDeepStrictEqual } from 'node:util';
 import { effectiveKeysOf, type KeyLayer, layerOf, maskedValue, revealedText } from '../../plan/key-layers.js';
