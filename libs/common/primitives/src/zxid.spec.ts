@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { COUNTER_MAX, counterOf, EPOCH_MAX, epochOf, formatZxid, nextZxid, ZXID_ZERO, zxidOf } from './zxid.js';
+import { COUNTER_MAX, counterOf, EPOCH_MAX, epochOf, formatZxid, ZXID_ZERO, zxidOf } from './zxid.js';
 
 const epochs = fc.integer({ min: 0, max: EPOCH_MAX });
 const counters = fc.integer({ min: 0, max: COUNTER_MAX });
@@ -24,15 +24,6 @@ describe('a zxid', () => {
         expect(zxidOf(epochA, counterA) < zxidOf(epochB, counterB)).toBe(isLess);
       }),
     );
-  });
-
-  it('is followed by the next counter of the same epoch', () => {
-    expect(nextZxid(ZXID_ZERO)).toBe(1);
-    expect(nextZxid(zxidOf(7, COUNTER_MAX - 1))).toBe(zxidOf(7, COUNTER_MAX));
-  });
-
-  it('is not followed by anything at the end of its epoch', () => {
-    expect(() => nextZxid(zxidOf(7, COUNTER_MAX))).toThrow('epoch 7 has no zxid left');
   });
 
   it.each([

@@ -46,12 +46,6 @@ export function counterOf(zxid: Zxid): number {
   return zxid >>> 0;
 }
 
-/** The next zxid of the same epoch. @throws RangeError at the end of the epoch. */
-export function nextZxid(zxid: Zxid): Zxid {
-  if (counterOf(zxid) === COUNTER_MAX) throw new RangeError(`epoch ${String(epochOf(zxid))} has no zxid left`);
-  return (zxid + 1) as Zxid;
-}
-
 /** Formats a zxid as ZooKeeper does, such as `0x100000003`. */
 export function formatZxid(zxid: Zxid): string {
   return `0x${zxid.toString(16)}`;

@@ -1,6 +1,6 @@
 import { commandFence } from '@corral/failover';
-import { ConfigurationError, type Logger } from '@corral/primitives';
-import { type Address, formatAddress, parseAddress } from '@corral/run';
+import { ConfigurationError, formatHost, type Logger } from '@corral/primitives';
+import { type Address, parseAddress } from '@corral/run';
 import { readSection, readSettingsFile } from '@corral/server-kit';
 import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
@@ -89,5 +89,5 @@ function readFailsafe(given: unknown, file: SettingsFile, listen: Address | unde
   if (listen === undefined) return file.fail('listen', 'is required for failsafe mode');
   if (address === undefined && ['0.0.0.0', '::'].includes(listen.host))
     file.fail('failsafe.address', `is required when listening on ${listen.host}`);
-  return { secret: secret ?? '', address: address ?? formatAddress(listen) };
+  return { secret: secret ?? '', address: address ?? formatHost(listen) };
 }

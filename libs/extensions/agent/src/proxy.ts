@@ -1,8 +1,8 @@
 import type { Timers } from '@corral/client';
 import { lastKnownLookup } from '@corral/client/internal';
 import type { GroupStatus } from '@corral/failover';
-import { errorCodeOf, type Logger } from '@corral/primitives';
-import { type Address, formatAddress, listen, parseAddress, PROXY_SOCKET, splice } from '@corral/run';
+import { errorCodeOf, formatHost, type Logger } from '@corral/primitives';
+import { type Address, listen, parseAddress, PROXY_SOCKET, splice } from '@corral/run';
 import { HostClock } from '@corral/timing';
 import { connect, createServer, type LookupFunction, type Socket } from 'node:net';
 
@@ -89,7 +89,7 @@ export class FailoverProxy {
       const { logger } = this.#options;
       if (active === undefined) logger('info', 'holding new connections: no candidate is active', {});
       else if (address === undefined) this.#warn('the active has no address of the form HOST:PORT', { id: active.id });
-      else logger('info', 'routing to the active', { id: active.id, address: formatAddress(address) });
+      else logger('info', 'routing to the active', { id: active.id, address: formatHost(address) });
       this.#route =
         key === undefined || address === undefined
           ? undefined
@@ -116,7 +116,7 @@ export class FailoverProxy {
       const route = this.#isAccepting ? this.#route : undefined;
       if (route === undefined) this.#warn('closed a connection that found no primary', { holdMs });
       else {
-        const [address, cause] = [formatAddress(route.address), route.failure ?? 'no answer from it or a name server'];
+        const [address, cause] = [formatHost(route.address), route.failure ?? 'no answer from it or a name server'];
         this.#warn('closed a connection that could not reach the primary', { holdMs, address, cause });
       }
       client.destroy();

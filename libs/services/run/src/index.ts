@@ -1,6 +1,6 @@
 /** This package has no public API. Its exports are for Corral's own packages, and may change in any release. */
 export { divergedSuffix, type Owner, readIfExists, renameDurably, writeDurably, writeNew } from './process/files.js';
-export { type Address, addressOf, AgentSetupError, formatAddress, listen, parseAddress } from './process/listen.js';
+export { type Address, addressOf, AgentSetupError, listen, parseAddress } from './process/listen.js';
 export { OutputTail } from './process/output-tail.js';
 export { killTree, trySignal } from './process/process-tree.js';
 export type { Processes, StartedProcess } from './process/processes.js';

@@ -1,4 +1,5 @@
 import { type MemberProblem, sendFourLetterWord } from '@corral/net';
+import { formatHost } from '@corral/primitives';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { Exit, UsageError } from '../../command.js';
@@ -86,13 +87,11 @@ interface Row {
 
 /** A connect string may still name hosts that were replaced. They do not count if every present member serves under its own address. */
 function withoutFormerMembers(rows: readonly Row[], members: readonly Host[]): readonly Row[] {
-  const present = rows.filter(({ cells: [name] }) => members.some((member) => nameOf(member) === name));
+  const present = rows.filter(({ cells: [name] }) => members.some((member) => formatHost(member) === name));
   const isWhole =
     present.some(({ state }) => state === 'leader') && present.every(({ state }) => MEMBER_STATES.has(state));
   return isWhole ? rows.filter((row) => present.includes(row) || row.state !== 'silent') : rows;
 }
-
-const nameOf = ({ host, port }: Host): string => `${host.includes(':') ? `[${host}]` : host}:${String(port)}`;
 
 function textOf(members: readonly Row[]): string[] {
   const problems = members.flatMap(({ cells: [name], problems }) =>
@@ -122,7 +121,7 @@ async function showPlatforms(named: readonly string[], options: ConnectionOption
 }
 
 async function askMember({ host, port }: Host, tls: TlsOptions | undefined): Promise<Row> {
-  const name = nameOf({ host, port });
+  const name = formatHost({ host, port });
   const answer = await sendFourLetterWord(host, port, 'srvr', tls);
   const { problems, reason = '', state } = memberStateOf(answer);
   if (answer.kind === 'silent' || state === 'silent') return { state, problems, cells: [name, `silent (${reason})`] };

@@ -1,4 +1,4 @@
-import { describeSystemError } from '@corral/primitives';
+import { describeSystemError, formatHost } from '@corral/primitives';
 import { once } from 'node:events';
 import type { Server } from 'node:net';
 
@@ -8,7 +8,7 @@ export async function listen(server: Server, address: Address): Promise<void> {
     await once(server.listen(address.port, address.host), 'listening');
   } catch (cause) {
     throw new AgentSetupError(
-      `failed to listen: ${describeSystemError(cause, formatAddress(address)) ?? (cause as Error).message}`,
+      `failed to listen: ${describeSystemError(cause, formatHost(address)) ?? (cause as Error).message}`,
       { cause },
     );
   }
@@ -25,8 +25,6 @@ export function parseAddress(text: string | undefined): Address | undefined {
   const host = name ?? ipv6;
   return host === undefined || Number(port) < 1 || Number(port) > 65_535 ? undefined : { host, port: Number(port) };
 }
-
-export const formatAddress = ({ host, port }: Address): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
 /** @throws if the candidate has no usable address */
 export function addressOf({ address, id }: { readonly id: string; readonly address?: string }): Address {

@@ -1,5 +1,6 @@
 /** Examines a server and its files, and changes nothing. */
-import { AgentSetupError, formatAddress } from '@corral/run';
+import { formatHost } from '@corral/primitives';
+import { AgentSetupError } from '@corral/run';
 import { withDeadline } from '@corral/timing';
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -67,7 +68,7 @@ export function explain(error: unknown, { configFile, local }: RedisOptions): st
   if (error instanceof AgentSetupError) return message;
   const canStart = configFile === undefined && isRefused(error);
   const remedy = isDenied(error) ? '; check redis.passwordFile' : canStart ? '; start it, or set redis.configFile' : '';
-  return `failed to reach Redis at ${formatAddress(local)}: ${message}${remedy}`;
+  return `failed to reach Redis at ${formatHost(local)}: ${message}${remedy}`;
 }
 
 /** @throws AgentSetupError */
@@ -192,7 +193,7 @@ async function examineAgainstPrimary(cli: RedisCli, info: RedisInfo, signal: Abo
     );
     return compare(await readProfile(cli, signal), primary);
   } catch (error) {
-    const text = `failed to compare it with its primary at ${formatAddress(source)}: ${(error as Error).message}`;
+    const text = `failed to compare it with its primary at ${formatHost(source)}: ${(error as Error).message}`;
     return [{ kind: 'unready', text }];
   }
 }

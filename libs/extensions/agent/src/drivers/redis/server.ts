@@ -1,4 +1,5 @@
-import { type Address, formatAddress } from '@corral/run';
+import { formatHost } from '@corral/primitives';
+import type { Address } from '@corral/run';
 import { HostClock, withDeadline } from '@corral/timing';
 import { spawn } from 'node:child_process';
 import { lookup } from 'node:dns/promises';
@@ -217,5 +218,5 @@ async function startServer(
   };
   if (await waitFor(isUp, signal, LISTEN_MS_MAX)) return;
   child.kill();
-  throw new Error(`${server} does not listen on ${formatAddress(local)}; check port and bind in ${configFile}`);
+  throw new Error(`${server} does not listen on ${formatHost(local)}; check port and bind in ${configFile}`);
 }

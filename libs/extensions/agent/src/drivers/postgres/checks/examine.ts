@@ -1,5 +1,6 @@
 /** Examines a server without changing it: for `corral failover check`, and before an agent joins its group. */
-import { AgentSetupError, formatAddress, readIfExists } from '@corral/run';
+import { formatHost } from '@corral/primitives';
+import { AgentSetupError, readIfExists } from '@corral/run';
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Finding } from '../../../findings.js';
@@ -65,7 +66,7 @@ export async function examine(parts: Parts): Promise<Finding[]> {
     return [...findings, ...(await examineRunning(parts, isManaged, AbortSignal.timeout(EXAMINATION_MS_MAX)))];
   } catch (error) {
     const { local, user } = data.options;
-    const text = `failed to log in as ${user} at ${formatAddress(local)}; check passwordFile, pg_hba.conf and listen_addresses: ${(error as Error).message}`;
+    const text = `failed to log in as ${user} at ${formatHost(local)}; check passwordFile, pg_hba.conf and listen_addresses: ${(error as Error).message}`;
     return [...findings, { kind: isManaged ? 'unready' : 'error', text }];
   }
 }
@@ -83,7 +84,7 @@ async function examineRunning(parts: Parts, isManaged: boolean, signal: AbortSig
     (await connections.ask(SAME_PID, signal)) !== String(parts.server.pid)
   )
     return findingsOf('error', [
-      `the server at ${formatAddress(local)} uses ${reached}, not ${dataDirectory}; correct address or localAddress`,
+      `the server at ${formatHost(local)} uses ${reached}, not ${dataDirectory}; correct address or localAddress`,
     ]);
   const configuration = await readConfiguration(connections, signal);
   const replication = await connections.askOnce('IDENTIFY_SYSTEM', signal, { replication: 'true' }).then(
