@@ -125,6 +125,7 @@ export {
   checkInstanceFields,
   checkOptionNames as checkRegistryOptionNames,
   FOREIGN_INSTANCE_FIELDS,
+  POOL_OPTIONS,
   REGISTRY_OPTIONS,
 } from './option-names.js';
 export { attemptHttp, CONNECT_MS_MAX, MISDIRECTED } from './pool/attempt-http.js';

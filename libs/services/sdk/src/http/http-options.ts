@@ -2,6 +2,7 @@ import { InvalidOptionError } from '@corral/client';
 import { checkOptionNames } from '@corral/client/internal';
 import type { OptionNames } from '@corral/primitives';
 import type { PoolCallOptions, PoolOptions } from '@corral/registry';
+import { POOL_OPTIONS } from '@corral/registry/internal';
 
 /** Which host names are services, and how their instances are called. */
 export interface HttpOptions extends PoolOptions, Pick<PoolCallOptions, 'attemptsMax' | 'timeoutMs'> {
@@ -9,17 +10,7 @@ export interface HttpOptions extends PoolOptions, Pick<PoolCallOptions, 'attempt
   readonly services?: readonly string[];
 }
 
-const OPTIONS: OptionNames<HttpOptions> = {
-  services: true,
-  strategy: true,
-  zone: true,
-  ejection: true,
-  confirmsDrains: true,
-  filter: true,
-  portName: true,
-  attemptsMax: true,
-  timeoutMs: true,
-};
+const OPTIONS: OptionNames<HttpOptions> = { services: true, ...POOL_OPTIONS, attemptsMax: true, timeoutMs: true };
 
 /** @throws InvalidOptionError; the pools check the other values */
 export function checkHttpOptions(options: HttpOptions): HttpOptions {
