@@ -1,7 +1,6 @@
 /** Finds the documents that set a key, and the release that last changed it in each. */
-import type { ConfigValue, Scope } from '@corral/live-config';
+import type { ConfigStore, ConfigValue, Scope } from '@corral/live-config';
 import {
-  type ConfigStore,
   describeScope,
   documentId,
   isTree,
@@ -11,13 +10,13 @@ import {
   type StoredDocument,
   valueAt,
 } from '@corral/live-config/internal';
+import { inBatches } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import { configProblem } from '../contract/config/config-problem.js';
 import type { RevealKeyDto } from '../contract/config/keys.js';
 import type { KeyExplanation, KeySetting } from '../contract/config/responses.js';
 import { applicationOf } from '../contract/config/scope.js';
 import { ProblemError } from '../contract/problem.js';
-import { inBatches } from '../in-batches.js';
 import type { DirectCall } from './calls.js';
 
 type Call = Pick<DirectCall, 'signal'>;
