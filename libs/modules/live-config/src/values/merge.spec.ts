@@ -1,10 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { valueAt } from './look-up.js';
-import { mergeTrees, settleNames } from './merge.js';
+import { merge, mergeTrees, settleNames } from './merge.js';
 import type { ConfigTree, ConfigValue } from './tree.js';
-
-const merge = (under: ConfigValue, over: ConfigValue): ConfigValue =>
-  mergeTrees([{ top: under }, { top: over }])['top']!;
 
 describe('merge', () => {
   it.each<[ConfigValue, ConfigValue, ConfigValue]>([

@@ -1,5 +1,5 @@
-import { beginningsOf, stepsOfKey } from './dotted-keys.js';
 import { type ConfigTree, type ConfigValue, isTree } from './tree.js';
+import { beginningsOf, stepsOfKey } from './dotted-keys.js';
 
 /*
  * `server.port` and `port` within `server` are one name, as they are to Spring. A value takes the place of the one with its name,
@@ -8,9 +8,14 @@ import { type ConfigTree, type ConfigValue, isTree } from './tree.js';
  */
 
 /**
- * Lays trees over each other, the strongest last. Trees are merged name by name; any other value, lists and null too, replaces the one of
- * its name, and leaves the names below it as they are. No tree is changed; what is equal may be shared.
+ * Lays one value over another: trees are merged name by name; any other value, lists and null too, replaces the one of its name, and
+ * leaves the names below it as they are. Neither is changed; what is equal may be shared.
  */
+export function merge(under: ConfigValue | undefined, over: ConfigValue): ConfigValue {
+  return isTree(under) && isTree(over) ? mergeTrees([under, over]) : over;
+}
+
+/** Lays trees over each other, the strongest last. */
 export function mergeTrees(trees: readonly ConfigTree[]): ConfigTree {
   if (trees.length <= 1) return trees[0] ?? {};
   const byKey = new Map<string, ConfigValue[]>();
