@@ -14,7 +14,7 @@ describe("writes to keys of Consul's API", () => {
     expect((await two.as('root').send('PUT', '/v1/config/namespaces/shop/policy', policy)).status).toBe(200);
 
   it('may be YAML that only the parser of their client reads as meant', async () => {
-    for (const text of ['a: 1', 'probability: 1.0\ndebug: off']) {
+    for (const text of ['a: 1', 'version: 1.0\ndebug: off']) {
       await set('shop/spelling.yml', text);
       expect(await values('shop/spelling', root)).toEqual({ 'shop/spelling.yml': text });
     }

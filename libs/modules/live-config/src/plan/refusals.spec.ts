@@ -27,6 +27,8 @@ const FLAG =
 
 it.each([
   ['version: 1.10', 'would lose its spelling'],
+  ['rate-limiter: { version: 1.0 }', 'would lose its spelling'],
+  ['generate: 3.10', 'would lose its spelling'],
   ['commit: [12e3]', 'would lose its spelling'],
   ['express: off', 'is a boolean'],
   ['debug: off', 'counts as true'],
@@ -48,11 +50,21 @@ it("refuses TOML's quoted key beside the same dotted one", async () => {
 
 it('lets a stored value that would now be refused stay beside a change', async () => {
   await publish('proxy: { host: a }', { scope: 'shop' });
-  await publish('ratio: 1.0\nproxy: null', { force: true });
+  await publish('tag: 1.0\nproxy: null', { force: true });
   await set('n', '1');
-  const changes = [{ name: 'renamed', format: 'yaml', content: 'ratio: 1.0\nsmall: 1.5e-3' }] as const;
+  const changes = [{ name: 'renamed', format: 'yaml', content: 'tag: 1.0\nsmall: 1.5e-3' }] as const;
   await stage.run(store.publish({ scope: SCOPE, changes }));
-  await expect(publish('ratio: 1.0\nproxy: null\nv: "1.10"\nn: 0.5')).resolves.toBeDefined();
+  await expect(publish('tag: 1.0\nproxy: null\nv: "1.10"\nn: 0.5')).resolves.toBeDefined();
+});
+
+it('takes trailing zeros where the name says that the number is a quantity', async () => {
+  await publish('sampling: { probability: 1.0 }\nbackoffMultiplier: 2.0\nTAX_RATE: 0.20\nweights: [0.50, 1.0]');
+  expect(await values()).toEqual({
+    sampling: { probability: 1 },
+    backoffMultiplier: 2,
+    TAX_RATE: 0.2,
+    weights: [0.5, 1],
+  });
 });
 
 it('takes `off` where it is meant as a word', async () => {
