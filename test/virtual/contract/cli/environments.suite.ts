@@ -118,6 +118,18 @@ export function environmentsSuite(stage: CliStage): void {
     );
   });
 
+  it("promotes from one environment's profile to that of the other, and still creates any other profile", async () => {
+    const promote = `config promote-keys staging:${name}/web shop/${name} --all --profiles`;
+    await run(`config set ${name}/web port=2 added=1 --profile dev --context staging`);
+    await run(`config set ${name}/web vat=19 --profile eu --context staging`);
+    await run(`config set shop/${name} port=1 --profile prod`);
+    expect(await run(`${promote} dev`)).toMatch(/^[12] .*--profiles dev,prod/s);
+    await run(`${promote} dev,prod`);
+    expect(await run(`config get shop/${name} main --profile prod`)).toBe('0 port: 2\nadded: 1\n');
+    await run(`${promote} eu`);
+    expect(await run(`config get shop/${name} main --profile eu`)).toBe('0 vat: 19\n');
+  });
+
   it('names the context in the rollbacks that it suggests', async () => {
     for (const words of [`${name}/web a=1`, `${name}/web a=2`, `${name}/web a=3`]) {
       await run(`config set ${words} --context staging`);

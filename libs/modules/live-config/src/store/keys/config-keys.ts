@@ -15,7 +15,7 @@ import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { IntegrityError, InvalidInputError, LiveConfigError, NotFoundError } from '../../values/errors.js';
 import { commentsIn, describedBySchema } from '../../values/keys/key-descriptions.js';
 import { coversKey, type FlatKeys } from '../../values/keys/key-names.js';
-import { differencesOf } from '../../values/keys/promotion.js';
+import { differencesOf, inEnvironmentOf } from '../../values/keys/promotion.js';
 import type {
   EffectiveKey,
   KeyChange,
@@ -54,6 +54,9 @@ interface View {
   readonly keys: readonly (readonly [EffectiveKey, KeyLayer])[];
 }
 
+const profilesOf = (levels: readonly ScopeLayers[]): string[] =>
+  [...new Set(levels.flatMap(({ record }) => record.documents.flatMap(({ profile }) => profile ?? [])))].sort();
+
 /**
  * Reads configuration as single keys. To change keys, pass `edits` to `ConfigStore.publish`.
  *
@@ -84,7 +87,6 @@ export class ConfigKeys {
     });
     const subscribers = await this.#in.subscribers.list(scope, signal);
     const awaitsRestart = restartTestOf(subscribers.flatMap(({ failed }) => failed ?? []));
-    const documents = levels.flatMap(({ record }) => record.documents);
     const declared = await this.#in.subscribers.declaredKeys(scope, signal);
     const describe = await this.#describer(scope, levels, signal);
     return {
@@ -100,7 +102,7 @@ export class ConfigKeys {
       })),
       ...(scope.application !== undefined &&
         declared.byName.size > 0 && { declared: declared.list(keys.map(([{ name }]) => name)) }),
-      profiles: [...new Set(documents.flatMap(({ profile }) => profile ?? []))].sort(),
+      profiles: profilesOf(levels),
       otherDocuments: levels.at(-1)!.otherDocuments,
     };
   }
@@ -134,12 +136,13 @@ export class ConfigKeys {
     source: readonly PortableKey[],
     options: KeyReadOptions = {},
   ): Promise<KeyComparison> {
-    const { keys, release, scope, signal } = await this.#view(target, options);
+    const { keys, levels, release, scope, signal } = await this.#view(target, options);
     const environmentKeys = await this.#in.policies.readEnvironmentKeys(scope.namespace, signal);
     const { profiles = [] } = options;
+    const placed = inEnvironmentOf(profilesOf(levels), source, profiles);
     return {
       release,
-      differences: differencesOf(source, { keys: keys.map(([key]) => key), profiles, environmentKeys }),
+      differences: differencesOf(placed, { keys: keys.map(([key]) => key), profiles, environmentKeys }),
     };
   }
 

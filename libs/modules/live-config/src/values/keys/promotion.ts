@@ -12,6 +12,29 @@ export interface PromotionTarget {
   readonly environmentKeys: readonly string[];
 }
 
+const ENVIRONMENT = /^(?:dev|development|test|qa|sit|uat|stage|staging|stg|pre|preprod|prd|pro|prod|production)$/iu;
+
+/**
+ * Teams from Spring and Nacos name a profile after each environment, and production would never read a value in `dev`. Returns the keys
+ * with the target's own environment in place of one that it lacks. @throws InvalidInputError unless `named` has that too
+ */
+export function inEnvironmentOf(
+  stored: readonly string[],
+  keys: readonly PortableKey[],
+  named: readonly string[],
+): PortableKey[] {
+  const own = stored.filter((each) => ENVIRONMENT.test(each));
+  const profile = named.findLast((each) => own.includes(each));
+  return keys.map((key) => {
+    if (own.length !== 1 || !ENVIRONMENT.test(key.profile ?? '') || own[0] === key.profile) return key;
+    if (profile !== undefined) return { ...key, profile };
+    throw new InvalidInputError(
+      'the target',
+      `has the profile ${own[0]} and not ${key.profile}; to compare and promote between the two, pass --profiles ${[...named, own[0]].join(',')} to "corral config diff" or "promote-keys", or first set a key in ${key.profile}`,
+    );
+  });
+}
+
 export function differencesOf(
   sourceKeys: readonly PortableKey[],
   { environmentKeys, keys, profiles }: PromotionTarget,
