@@ -295,7 +295,7 @@ export class Registrar {
 
   /** A status that the application has set stays. `registration` must have no status listener, or the keeper's would count as such. */
   #keeperOf(registration: Registration): StatusKeeper<'UP' | 'DOWN'> {
-    const { service } = registration.instance;
+    const service = this.#options?.name;
     return new StatusKeeper({
       ...this.#retries('failed to report readiness'),
       write: async (status) => {
