@@ -23,7 +23,7 @@ import { keepSecrets } from './keep-secrets.js';
 import { KeyReader, reveal } from './key-reader.js';
 import { type MergedFile, mergeFile } from './merge-file.js';
 import { isSameValue, isSecret } from './merge-keys.js';
-import { checkEffect, checkKeepsFiles, checkSpelling, type Surroundings } from './refusals.js';
+import { checkEditIsMeant, checkEffect, checkKeepsFiles, checkSpelling, type Surroundings } from './refusals.js';
 import { resolveEdits } from './resolve-edits.js';
 import { unlessUnreadable } from './secret-holders.js';
 import { fileOf } from './supplies.js';
@@ -72,6 +72,8 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
     ...wanted.flatMap((each) => (each.entry === undefined ? [] : each.warnings)),
     ...(edited?.warnings ?? []),
   ];
+  // An author who also removes keys may be changing their spelling, and the search takes too long for a long list of edits.
+  const isSearched = edits.length <= SEARCHES_MAX && !edits.some(({ unset }) => unset === true);
   const around = {
     before,
     after: documents,
@@ -80,6 +82,10 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
     edited: edited && { ...state, isEmergency: change.emergency !== undefined },
     reader: new KeyReader(state),
   };
+  for (const [i, edit] of (force ? [] : edits).entries()) {
+    const isNewKey = edited!.replaced[i]!.length === 0 && !state.declared.byName.has(edit.name);
+    if (edit.unset !== true) await checkEditIsMeant(edit, isNewKey && isSearched, around);
+  }
   for (const each of changes) {
     if (each.entry === undefined) continue;
     if (!force) warnings.push(...(await checkEffect(each.stored, around)));

@@ -4,9 +4,9 @@ import { RolloutController } from '../controller/controller.js';
 import { WATCH_MS_DEFAULT } from '../records/release-watch.js';
 import type { ReleaseRequest, ReleaseResult } from '../records/types.js';
 import { client, stage, store } from '../store-stage.fake.js';
-import { isSlipOf } from '../store/planning/mistyped-scope.js';
 import type { SourceFormat } from '../values/documents.js';
 import { KeyRing } from '../values/encryption/key-ring.js';
+import { isSlipOf } from '../values/names.js';
 
 const request = (
   content: string,
@@ -64,6 +64,32 @@ it('takes trailing zeros where the name says that the number is a quantity', asy
     backoffMultiplier: 2,
     TAX_RATE: 0.2,
     weights: [0.5, 1],
+  });
+});
+
+describe('an edit', () => {
+  const edit = (name: string, profile?: string, force?: boolean) =>
+    stage.run(store.publish({ scope: SCOPE, changes: [], edits: [{ name, profile, text: '9' }], force }));
+
+  it('is refused for a misspelling of a stored or running profile, but not for a new one', async () => {
+    await edit('a', 'prod');
+    await stage.run(stage.subscribe(client, { profiles: ['staging'] }).started());
+    await stage.pass(1000);
+    await expect(edit('a', 'prdo')).rejects.toThrow('from prod;');
+    await expect(edit('a', 'stagign')).rejects.toThrow('from staging;');
+    for (const profile of ['staging', 'prod2', 'eu', 'us', 'preprod']) await edit('a', profile);
+    await edit('a', 'prd', true);
+    await edit('b', 'prd');
+  });
+
+  it('is refused for a second spelling of a key, but not for a variable beside a live value', async () => {
+    await publish('mail: { reply_to: 1 }', { scope: 'shop' });
+    await publish('pool: { initial-size: 5 }\nlogLevel: 1');
+    await expect(edit('pool.initialSize')).rejects.toThrow('write pool.initial-size');
+    await expect(edit('mail.replyTo')).rejects.toThrow('write mail.reply_to');
+    for (const name of ['LOG_LEVEL', 'pool.initial-size', 'pool.initial-sizes', 'mail.reply_to']) await edit(name);
+    await edit('pool.initialSize', undefined, true);
+    await edit('pool.initialSize', 'eu');
   });
 });
 

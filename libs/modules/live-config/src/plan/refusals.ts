@@ -6,7 +6,9 @@ import { overridesDocument, overrideWarning } from '../values/effective.js';
 import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
 import { InvalidInputError } from '../values/errors.js';
 import { hasEmptyShare } from '../values/flags.js';
-import { documentId, type Scope } from '../values/names.js';
+import { wordsOf } from '../values/keys/declared-keys.js';
+import type { KeyEdit } from '../values/keys/types.js';
+import { documentId, isSlipOf, type Scope } from '../values/names.js';
 import { REMOVE_MARK } from '../values/removals.js';
 import { type ConfigValue, isTree, leavesOf } from '../values/tree.js';
 import { isDocumentMask } from './draft.js';
@@ -85,6 +87,32 @@ export async function checkEffect(document: EncryptableDocument, around: Surroun
     }
   }
   return warnings.slice(0, WARNINGS_MAX);
+}
+
+/** An edit creates its profile and its key, so a misspelling of either would succeed and reach nobody. @throws InvalidInputError */
+export async function checkEditIsMeant(
+  { name, profile }: KeyEdit,
+  isNewKey: boolean,
+  { before, edited, inherited, reader }: Surroundings,
+): Promise<void> {
+  const documents = [...before.values(), ...inherited];
+  const profiles = [...documents.flatMap((each) => each.profile ?? []), ...(edited?.profilesInUse.flat() ?? [])];
+  const slip = profile !== undefined && !profiles.includes(profile) && profiles.find((each) => isSlipOf(profile, each));
+  if (slip)
+    throw new InvalidInputError(
+      `profile ${profile}`,
+      `is new, and differs by one letter from ${slip}; correct the name, or create it with --force`,
+    );
+  if (!isNewKey) return;
+  const names: string[] = [];
+  for (const each of documents.filter(({ format }) => format !== 'text'))
+    for (const known of (await reader.keysOf(each, !inherited.includes(each))).keys()) names.push(known);
+  // A variable such as LOG_LEVEL has other readers than the live value logLevel.
+  const spellingOf = (each: string): string => (/[a-z]/u.test(each) ? each.split('.').map(wordsOf).join('.') : each);
+  const own = spellingOf(name);
+  const meant = names.includes(name) ? undefined : names.find((each) => spellingOf(each) === own);
+  if (meant !== undefined)
+    throw new InvalidInputError(name, `is a second spelling of a key; write ${meant}, or pass --force for a new key`);
 }
 
 /** A writer who replaces a document, and keeps no section of a file in it, does not know of that file. @throws InvalidInputError */

@@ -33,7 +33,7 @@ const MISSPELT_LENGTH_MIN = 4;
 /** `a.b[0].c` lies in `a`, `a.b` and `a.b[0]`. */
 const sectionsOf = (name: string): string[] => [...name.matchAll(/[.[]/gu)].map(({ index }) => name.slice(0, index));
 
-const wordsOf = (name: string): string[] =>
+export const wordsOf = (name: string): string[] =>
   name
     .replaceAll(/([a-z])([A-Z\d])/gu, '$1 $2')
     .toLowerCase()
