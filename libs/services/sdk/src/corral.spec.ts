@@ -10,7 +10,7 @@ import { z } from 'zod';
 import { TestCorral } from '../testing/index.js';
 import { connect } from './connect.js';
 import type { Corral } from './corral.js';
-import { setLoadedVariables } from './variables/loaded-variables.js';
+import { ownProgram, setLoadedVariables } from './variables/loaded-variables.js';
 
 const logger = () => undefined;
 const servers: Server[] = [];
@@ -213,4 +213,25 @@ it('warns of a logger that is no function, instead of crashing at the first line
   await other.job('report', () => undefined, { hasSchedule: true, scope: 'cluster' })();
   await other.close();
   expect(written.mock.calls.join()).toMatch(/ignored the option logger.*skipped a call/su);
+});
+
+const PM2 = '/usr/lib/node_modules/pm2/lib/ProcessContainerFork.js';
+
+it.each([
+  ['one program in the folders of two deployments', '/srv/20270107/main.js', '/srv/b3f09c1/main.js', true],
+  ['one program with and without its extension', 'dist/main', 'dist/main.js', true],
+  ['two builds of one bundle', 'dist/main.3f9a1c.js', 'dist/main.77b0e2.js', true],
+  ['one program with and without pm2', `${PM2} --port 1`, 'dist/main.js --port 2', true],
+  ['a script beside a program under pm2', PM2, 'dist/migrate.js', false],
+  ['the main files of two packages', 'dist/web/main.js', 'dist/migrate/main.js', false],
+  ['a program and its subcommand', 'dist/main.js', 'dist/main.js db_migrate', false],
+  ['a program and its option for a task', 'dist/main.js', 'dist/main.js --migrate', false],
+  ['a package and an inline script', '.', '', false],
+])('tells whether processes run the same program: %s', (_name, one, other, isSame) => {
+  jest.replaceProperty(process, 'env', { ...process.env, pm_exec_path: 'dist/main.js' });
+  const [first, second] = [one, other].map((line) => {
+    jest.replaceProperty(process, 'argv', ['node', ...line.split(' ').filter(Boolean)]);
+    return ownProgram();
+  });
+  expect(first === second).toBe(isSame);
 });

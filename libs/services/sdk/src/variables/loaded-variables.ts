@@ -17,11 +17,19 @@ export function ownVariables(loaded = process.env[FROM_RELEASE]?.split(',') ?? [
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !loaded.includes(name)));
 }
 
+/** pm2 runs every program through a file of its own. */
+const PM2_CONTAINER = /\bProcessContainer\w*\.js$/;
+/** These parts of a path differ between deployments: an extension, which is optional, and a word with a digit, such as a date or a hash. */
+const INCIDENTAL = /\.[cm]?[jt]s$|\W?\w*\d\w*/g;
+
 /** Names what this process runs: its main file, with a subcommand such as `migrate`. Other arguments differ by replica, or are secret. */
 export function ownProgram(): string {
-  const [, file = '.', command = ''] = process.argv;
-  const name = `${relative('.', file)}${/^[a-z][a-z:-]{0,23}$/.test(command) ? `+${command}` : ''}`;
-  return name.replaceAll(/[^\w./+-]/g, '_').slice(-100) || 'node';
+  const [, main, command = ''] = process.argv;
+  if (main === undefined) return 'node';
+  const file = (PM2_CONTAINER.test(main) && process.env['pm_exec_path']) || main;
+  const path = `./${relative('.', file)}`.replaceAll(INCIDENTAL, '');
+  const name = /^(--)?[a-z][a-zA-Z_:-]{0,23}$/.test(command) ? `${path}+${command}` : path;
+  return name.replaceAll(/[^\w./+-]/g, '_').slice(-100);
 }
 
 export interface LoadedVariables {
