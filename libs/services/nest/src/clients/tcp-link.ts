@@ -12,6 +12,8 @@ export type TcpOptions = Omit<NonNullable<TcpClientOptions['options']>, 'host' |
 const SOCKET_EVENTS = ['close', 'connect', 'drain', 'end', 'error', 'lookup', 'secureConnect', 'timeout'];
 /** A request has no time limit by default, so keep-alive probes must end its connection when the instance's host has vanished. */
 const KEEPALIVE_MS = 5000;
+/** A system call takes only 1,024 messages. The rest would wait for a later turn, and hold back an event whose sender is about to exit. */
+const BATCH_LENGTH_MAX = 16_384;
 
 type TcpLinkClass = new (where: InstanceAddress, options: TcpOptions, events: EventEmitter) => InstanceLink;
 
@@ -62,7 +64,8 @@ function defineTcpLink(): TcpLinkClass {
     request(packet: ReadPacket, onAnswer: (packet: WritePacket) => void): () => void {
       // A system call costs a third of a message, so the requests of one turn of the event loop share one.
       const socket = this.socket?.netSocket;
-      if (socket?.writableCorked === 0) {
+      if (socket !== undefined && socket.writableLength >= BATCH_LENGTH_MAX) socket.uncork();
+      else if (socket?.writableCorked === 0) {
         socket.cork();
         process.nextTick(() => socket.uncork());
       }
