@@ -11,6 +11,8 @@ export interface TcpTarget {
   readonly lookup?: LookupFunction | undefined;
   /** An HTTP or gRPC probe calls this once it has a connection. A later failure is then not the fault of the network. */
   readonly onConnect?: (() => void) | undefined;
+  /** The kernel completes connections for a program that only listens. With this, a TCP probe also waits until the program closes its side. */
+  readonly untilAccepted?: boolean | undefined;
 }
 
 /** The target answered, with an HTTP or gRPC status that is not healthy. */

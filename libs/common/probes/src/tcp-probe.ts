@@ -3,11 +3,12 @@ import type { Probe, TcpTarget } from './probe.js';
 
 /** Healthy when the port accepts a connection. */
 export const tcpProbe =
-  ({ host = '127.0.0.1', port, lookup }: TcpTarget): Probe =>
+  ({ host = '127.0.0.1', port, lookup, untilAccepted }: TcpTarget): Probe =>
   (signal) =>
     new Promise<void>((resolve, reject) => {
       const socket = connect({ host, port, signal, ...(lookup && { lookup }) });
-      socket.once('connect', () => {
+      if (untilAccepted === true) socket.end().resume();
+      socket.once(untilAccepted === true ? 'end' : 'connect', () => {
         resolve();
         socket.destroy();
       });

@@ -11,7 +11,7 @@ export { systemProcesses } from './process/system-processes.js';
 export { unlessUnreadable } from './process/unless-unreadable.js';
 export { RunFailedError } from './run/errors.js';
 export { httpGet, httpPost, HttpStatusError } from './run/http-requests.js';
-export { isStalledByReload, programNameOf, RELOAD_SIGNALS } from './run/known-programs.js';
+export { programNameOf, RELOAD_SIGNALS, runsGunicorn } from './run/known-programs.js';
 export type * from './run/options.js';
 export { formatValues } from './run/output/formats.js';
 export { runProcess } from './run/run-process.js';

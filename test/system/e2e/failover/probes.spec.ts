@@ -41,6 +41,7 @@ describe('a probe', () => {
     ['over HTTP succeeds with a status of 200', () => httpProbe(`${url}/ready`), undefined],
     ['over HTTP fails with a status of 503', () => httpProbe(`${url}/starting`), /starting answered with status 503/],
     ['over TCP succeeds when the port accepts', () => tcpProbe({ port }), undefined],
+    ['over TCP can wait until the program accepts', () => tcpProbe({ port, untilAccepted: true }), undefined],
     ['over TCP fails when the port is closed', () => tcpProbe({ port: 1 }), /ECONNREFUSED/],
     ['by a command succeeds when it exits with 0', () => commandProbe('sh', '-c', 'exit 0'), undefined],
     ['by a command fails with its message', () => commandProbe('sh', '-c', 'echo lag >&2; exit 1'), /sh failed: lag/],

@@ -30,7 +30,7 @@ export class CliStage {
   /** The fake programs, by the first word of their command. */
   readonly programs = new Map<string, FakeProgram>();
   /** The handlers of health checks and reload requests, by port. A handler fails a request by throwing. */
-  readonly listeners = new Map<number, () => void>();
+  readonly listeners = new Map<number, (target: string | URL | TcpTarget) => void>();
   /** The answers to GET requests, by URL. */
   readonly pages = new Map<string, () => string | Promise<string>>();
   readonly keys = KeyRing.parse(KEYS);
@@ -110,7 +110,7 @@ export class CliStage {
       return started;
     };
     const call = async (target: string | URL | TcpTarget): Promise<void> =>
-      this.listeners.get(Number((typeof target === 'string' ? new URL(target) : target).port))!();
+      this.listeners.get(Number((typeof target === 'string' ? new URL(target) : target).port))!(target);
     const probe = (target: string | URL | TcpTarget): Probe => call.bind(undefined, target);
     const commandProbe =
       (...command: readonly string[]): Probe =>

@@ -42,6 +42,26 @@ export function commandsSuite(stage: InterfaceStage): void {
       expect(await json(`config get ${scope}`)).toMatchObject({ debug: 'on', tag: '1.10' });
     });
 
+    it.each([
+      ['app.ini', '; shop\n[db]\nhost = h\n', 1],
+      ['app.rendered', '# shop\ndb:\n  host: h\n', 1],
+      ['app.tmp', '{"a": 1}', 1],
+      ['notes.txt', 'todo: all', 0],
+      ['nginx.conf', '# shop\nuser www;\nenv A=b;\n', 0],
+      ['logback.xml', '<a\n  b="c"/>', 0],
+      ['ca.pem', '-----BEGIN CERTIFICATE-----\nAA==\n', 0],
+    ])('asks for the format of a new file only if it has keys that would be lost: %s', async (name, content, code) => {
+      const file = join(stage.home, name);
+      const publish = (...flags: string[]): Promise<Ran> =>
+        stage.corral(['config', 'publish', `texts-${way}/${name.replace('.', '-')}`, file, ...flags], environment());
+      writeFileSync(file, content);
+      const first = await publish();
+      expect([first.code, first.stderr.includes('--format text')]).toEqual([code, code === 1]);
+      expect(await publish('--format', 'text')).toMatchObject({ code: 0 });
+      writeFileSync(file, `${content}\n\n`);
+      expect(await publish()).toMatchObject({ code: 0 });
+    });
+
     it('sets a value in the document that has it, and refuses a named document that is overridden', async () => {
       const scope = `${way}/overridden`;
       const warningOf = async (...words: string[]) =>

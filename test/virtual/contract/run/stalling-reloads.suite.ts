@@ -6,7 +6,7 @@ import { Replicas } from './replicas.js';
 
 const LOAD_MS = 12_000;
 
-/** The program answers nothing while it loads, as gunicorn does. The state `poison` breaks it until it is restarted. */
+/** As gunicorn does, the program listens while it loads, but accepts no connection. The state `poison` breaks it until it is restarted. */
 export function stallingReloadsSuite(stage: CliStage): void {
   async function start(via: Via, name: string, count: number, loadMs = LOAD_MS, flags = '--stop-signal SIGTERM') {
     const app = new Replicas(stage);
@@ -23,9 +23,10 @@ export function stallingReloadsSuite(stage: CliStage): void {
         const [, afterMs] = /poison (\d+)/.exec(readFileSync(file, 'utf8')) ?? [];
         if (afterMs !== undefined) poisonedAtMs = stage.nowMs + Number(afterMs);
       };
-      stage.listeners.set(Number(port), () => {
-        if (stage.nowMs >= poisonedAtMs || stage.nowMs < (loadsUntilMs.get(`r${port.at(-1)}`) ?? 0))
-          throw new Error('no answer');
+      stage.listeners.set(Number(port), (target) => {
+        const needsWorker = typeof target === 'object' && ('path' in target || 'untilAccepted' in target);
+        const isLoading = stage.nowMs < (loadsUntilMs.get(`r${port.at(-1)}`) ?? 0);
+        if (stage.nowMs >= poisonedAtMs || (needsWorker && isLoading)) throw new Error('no answer');
       });
     });
     await app.release({ state: 'one' });
@@ -38,12 +39,53 @@ export function stallingReloadsSuite(stage: CliStage): void {
     const registry = new Registry(stage.client);
     const listed = async (): Promise<string[]> =>
       (await stage.result(registry.instances(app.name))).filter(({ status }) => status === 'UP').map(({ id }) => id);
-    return { app, listed, isLoading: (id: string) => stage.nowMs < (loadsUntilMs.get(id) ?? 0) };
+    return { app, listed, loadsUntilMs, isLoading: (id: string) => stage.nowMs < (loadsUntilMs.get(id) ?? 0) };
+  }
+
+  /** As Spring does, the program binds the keys of its file to an object, and validates that afterwards. */
+  async function startSpring(via: Via) {
+    const app = new Replicas(stage);
+    const beans: Record<string, unknown>[] = [];
+    stage.programs.set('java', ({ command: [, index, file] }) => {
+      const bind = (): Record<string, unknown> => JSON.parse(readFileSync(file!, 'utf8')) as Record<string, unknown>;
+      const bean = (beans[Number(index)] = bind());
+      stage.listeners.set(10_000 + Number(index), (target) => {
+        if (typeof target === 'string' && Object.assign(bean, bind())['percent'] === 95) throw new Error('status 500');
+      });
+    });
+    await app.release({ state: 'one' });
+    for (const i of [0, 1]) {
+      const [port, file] = [10_000 + i, stage.file(`${app.name}-${i}.json`)];
+      const options = `--service ${app.name} --id r${i} --address 127.0.0.1 --port ${port} --config ${app.scope} --file ${file}`;
+      const reload = `--reload http://127.0.0.1:${port}/actuator/refresh`;
+      app.commands.push(stage.start(via, `run ${options} ${reload} -- java ${i} ${file}`));
+    }
+    await app.allRun(1);
+    return { app, beans, starts: () => app.commands.map(({ processes }) => processes.length) };
   }
 
   describe.each(VIAS)('through the %s', (via) => {
-    it('reloads gunicorn in turn, and keeps calls from the replica that loads', async () => {
-      const { app, isLoading, listed } = await start(via, 'gunicorn', 2);
+    it('refreshes Spring for a new or changed key, and restarts it for a removed one', async () => {
+      const { app, beans, starts } = await startSpring(via);
+      await app.allRun(await app.release({ state: 'two', percent: 5 }));
+      expect(starts()).toEqual([1, 1]);
+      await app.allRun(await app.release({ state: 'two' }));
+      expect([beans, starts()]).toEqual([[{ state: 'two' }, { state: 'two' }], [2, 2]]);
+    });
+
+    it('restarts Spring in turn if it has bound a new key of a release that it rejects', async () => {
+      const { app, beans, starts } = await startSpring(via);
+      const registry = new Registry(stage.client);
+      await app.release({ state: 'one', percent: 95 });
+      for (let second = 0; second < 40; second += 1) {
+        await stage.pass(1000);
+        expect((await stage.result(registry.instances(app.name))).map(({ status }) => status)).toContain('UP');
+      }
+      expect([beans, starts()]).toEqual([[{ state: 'one' }, { state: 'one' }], [2, 2]]);
+    });
+
+    it.each(['tcp', '/health'])('reloads gunicorn in turn, and keeps calls from the replica that loads: %s', async (check) => {
+      const { app, isLoading, listed } = await start(via, 'gunicorn', 2, LOAD_MS, `--check ${check}`);
       await app.release({ state: 'two' });
       for (let second = 0; second < 45; second += 1) {
         await stage.pass(1000);
@@ -73,12 +115,12 @@ export function stallingReloadsSuite(stage: CliStage): void {
       expect(app.commands.map(({ process }) => process.signals.length)).toEqual([1, 1, 1, 1]);
     });
 
-    it.each([
-      ['gunicorn', true],
-      ['server', false],
-    ])('warns only for gunicorn that a TCP check cannot see it load: %s', async (name, warns) => {
-      const { app } = await start(via, name, 1, 500);
-      expect(app.commands[0]!.stderr.includes('pass --check /PATH')).toBe(warns);
+    it('keeps a gunicorn in service whose workers are all busy, if its check is TCP', async () => {
+      const { listed, loadsUntilMs } = await start(via, 'gunicorn', 1, 500);
+      await stage.pass(3000);
+      loadsUntilMs.set('r0', Infinity);
+      await stage.pass(30_000);
+      expect(await listed()).toEqual(['r0']);
     });
 
     it('does not drain a lone replica for a reload', async () => {

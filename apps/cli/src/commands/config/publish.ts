@@ -58,6 +58,7 @@ export function definePublish(parent: Command): void {
       if (given === undefined && format === 'text')
         checkIsText(
           file,
+          content,
           stored.find((each) => documentId(each) === documentId(key)),
         );
       const written = new Set(sections.map(documentId));
@@ -72,8 +73,17 @@ export function definePublish(parent: Command): void {
     });
 }
 
-/** A file whose name tells no format is plain text, which has no values. @throws CommandFailedError if it would replace values */
-function checkIsText(file: string, before: DocumentInfo | undefined): void {
+/** A section, an object or an assignment. The files of nginx and HAProxy, XML and certificates begin with none of them. */
+const START_OF_KEYS = /^\s*(?:[[{]|---\s*$|(?:export )?[\w.-]+\s*[=:])/u;
+
+/** A file whose name tells no format is plain text, which has no values. @throws CommandFailedError if it seems to have or replace some */
+function checkIsText(file: string, content: string, before: DocumentInfo | undefined): void {
+  const firstLine = content.split('\n').find((line) => /^\s*[^\s#;]/u.test(line)) ?? '';
+  if (before === undefined && !file.endsWith('.txt') && START_OF_KEYS.test(firstLine)) {
+    throw new CommandFailedError(
+      `the name of ${file} tells no format, and as plain text its keys would give no values; name the format with --format, convert an INI file to TOML, or pass --format text if programs read the file whole`,
+    );
+  }
   if (before === undefined)
     console.error(`corral: ${file} is published as plain text and gives no values; --format names another format`);
   if (before === undefined || before.format === 'text') return;

@@ -10,6 +10,7 @@ import {
   type Reload,
   RELOAD_SIGNALS,
   type RunSettings,
+  runsGunicorn,
   type Timing,
 } from '@corral/run';
 import { isGuest } from '@corral/sdk/internal';
@@ -77,6 +78,7 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
   const { region } = flags;
   const config = configOf(flags, id);
   const metadata = { ...(region !== undefined && { region }), ...pairsOf('--metadata', flags.metadata) };
+  const isCheckedByTcp = (flags.checkCommand ?? flags.check ?? 'tcp') === 'tcp';
   return {
     command,
     region,
@@ -86,6 +88,8 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
         ? undefined
         : withConfigScope({ service, id, address: place.address, metadata, ...Object.fromEntries(details) }, config),
     check: checkOf(flags, place.address),
+    // gunicorn opens its port before its workers load the application, and keeps it open while they are replaced.
+    loadCheck: isCheckedByTcp && runsGunicorn({ command, confirm: asked }) ? checkOf(flags, place.address, true) : undefined,
     config,
     metrics: metricsOf(flags, place.address),
     exportsEnv: flags.env === true,
@@ -165,7 +169,7 @@ function checkCombination(flags: RunFlags, hasCommand: boolean, files: readonly 
 }
 
 /** The check goes to the registered address, so it also fails for a program that listens only on another one. */
-function checkOf(flags: RunFlags, registered: string): Probe | undefined {
+function checkOf(flags: RunFlags, registered: string, untilAccepted = false): Probe | undefined {
   const { address, check, checkCommand, port, service } = flags;
   const { commandProbe, grpcProbe, httpProbe, tcpProbe } = hostOf(flags).probes;
   if (checkCommand !== undefined) {
@@ -186,7 +190,7 @@ function checkOf(flags: RunFlags, registered: string): Probe | undefined {
     port,
     lookup: lastKnownLookup(),
   };
-  if (check === undefined || check === 'tcp') return tcpProbe(target);
+  if (check === undefined || check === 'tcp') return tcpProbe({ ...target, ...(untilAccepted && { untilAccepted }) });
   return check === 'grpc' ? grpcProbe(target) : httpProbe({ ...target, path: check });
 }
 

@@ -1,4 +1,4 @@
-import { isStalledByReload, RunFailedError, runProcess, type RunSettings } from '@corral/run';
+import { RunFailedError, runProcess, type RunSettings } from '@corral/run';
 import { type Api, directApi, type RemoteApi, remoteApi } from '@corral/api';
 import type { Client } from '@corral/client';
 import type { KeyRing } from '@corral/live-config';
@@ -17,8 +17,6 @@ import { runOptionsOf } from './run-options.js';
 import type { RunFlags } from './run-flags.js';
 
 const CREDENTIALS = ['CORRAL_TOKEN', 'CORRAL_TOKEN_FILE', 'CORRAL_AUTH', 'CORRAL_CERT_FILE', 'CORRAL_CONFIG_KEYS'];
-const BLIND_CHECK_WARNING =
-  'a TCP check passes while gunicorn loads, so a release stalls all replicas at once; pass --check /PATH to let slow ones take turns';
 
 /** Resolves with the exit code. */
 export async function startRun(given: RunFlags, command: readonly string[]): Promise<number> {
@@ -41,8 +39,6 @@ async function runWith(flags: RunFlags, urls: readonly string[] | undefined, set
   const logger = hostLogger(host, 'run');
   if (settings.isGuest === true)
     logger('info', 'running as a guest: this program does not register or become a canary');
-  const isCheckedByTcp = flags.port !== undefined && (flags.checkCommand ?? flags.check ?? 'tcp') === 'tcp';
-  if (isCheckedByTcp && isStalledByReload(settings)) logger('warn', BLIND_CHECK_WARNING);
   const isDirect = urls === undefined;
   // A platform has its own keys, but a local copy may have come from the ensemble.
   const usesKeys = settings.config !== undefined && (isDirect || settings.localCopy !== undefined);

@@ -4,10 +4,11 @@ import { Backoff, messageOf } from '@corral/primitives';
 import { Environment, type Stagger, type Variables } from '@corral/sdk/internal';
 import { pauseUnlessAborted, withLimit } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
-import { isStalledByReload } from './known-programs.js';
+import { isStalledByReload, keepsRemovedKeys } from './known-programs.js';
 import type { RunOptions } from './options.js';
 import type { Discovery, Subject } from './output/discovery.js';
 import { rehearseWrite } from './output/file-writing.js';
+import { leavesOf, propertyName } from './output/leaves.js';
 import type { Output, Outputs } from './output/outputs.js';
 import { withoutSecrets } from './output/secrets.js';
 import type { ErrorSources, Program } from './program.js';
@@ -69,6 +70,8 @@ export class Delivery implements ReleaseTarget {
    * only once.
    */
   readonly #failedStarts = new Map<string, unknown>();
+  /** The keys of the reloads since the program's start, including those that have failed. */
+  readonly #reloadedKeys = new Set<string>();
   #queue: Promise<unknown> = Promise.resolve();
   #queued = 0;
   #isRefreshQueued = false;
@@ -91,6 +94,13 @@ export class Delivery implements ReleaseTarget {
   get #isSlowToReload(): boolean {
     const { options, program } = this.#parts;
     return isStalledByReload(options) && program.loadMs >= STALL_MS_MIN;
+  }
+
+  /** Whether the program has a key that the release lacks, and that a reload would leave in effect. */
+  #wouldKeepKeys(release: Release): boolean {
+    if (!keepsRemovedKeys(this.#parts.options)) return false;
+    const wanted = new Set(keysOf(release));
+    return [...keysOf(this.#current!.release), ...this.#reloadedKeys].some((key) => !wanted.has(key));
   }
 
   async validate(release: Release): Promise<void> {
@@ -120,12 +130,14 @@ export class Delivery implements ReleaseTarget {
       if (release.revision === '0.0') options.logger('warn', 'the application has no configuration yet');
       else options.logger('info', `${this.#outcome} configuration release`, { revision: release.revision });
       return this.#outcome;
-    }).catch((error: unknown) =>
-      error === superseded.reason ? Promise.reject(error as Error) : rethrow(error, release),
-    );
+    }).catch((error: unknown) => {
+      // The restart needs a turn, for which the rejection must not wait.
+      if (this.#current !== undefined && this.#wouldKeepKeys(this.#current.release)) this.refresh();
+      return error === superseded.reason ? Promise.reject(error as Error) : rethrow(error, release);
+    });
   }
 
-  /** Renders the templates again, because what they list has changed. */
+  /** Puts the current release into effect again, as when what its templates list has changed. */
   refresh(): void {
     const { drained, options, stopping } = this.#parts;
     if (this.#isRefreshQueued || options.once) return;
@@ -297,11 +309,14 @@ export class Delivery implements ReleaseTarget {
     if (program.exit !== undefined) {
       // A program that has exited serves nothing, so it need not wait for its turn to restart.
       await program.changing(() => this.#restart(output));
+    } else if (this.#wouldKeepKeys(release)) {
+      await inTurn('takeTurnUnlessDrained', () => this.#restart(output, superseded));
     } else if (hasNewVariables || (options.reload.kind === 'restart' && outputs.differ(output))) {
       if (superseded === undefined)
         options.logger('warn', 'a change of instances needs a restart; --upstream needs none');
       await inTurn('takeTurnUnlessDrained', () => this.#restart(output, superseded));
     } else if (outputs.differ(output)) {
+      if (keepsRemovedKeys(options)) for (const key of keysOf(release)) this.#reloadedKeys.add(key);
       // An outdated list of instances fails more calls than a stall does, so only a release waits for a turn.
       const isUnlimited = 'percent' in options.maxUnavailable && options.maxUnavailable.percent >= 100;
       const needsTurn = superseded !== undefined && !isUnlimited && this.#isSlowToReload;
@@ -348,6 +363,7 @@ export class Delivery implements ReleaseTarget {
     const { program, stopping } = this.#parts;
     stopping.throwIfAborted();
     program.start(variables);
+    this.#reloadedKeys.clear();
     this.#outcome = 'applied';
     try {
       await this.#confirmStart(superseded);
@@ -432,6 +448,10 @@ export class Delivery implements ReleaseTarget {
     };
   }
 }
+
+/** A list counts as one key, because it is replaced whole. */
+const keysOf = ({ values }: Release): string[] =>
+  [...leavesOf(values)].map(({ path }) => propertyName(path).replace(/\[\d+\].*/, ''));
 
 /** Restores the previous state, and throws the error that made that necessary. */
 async function undo(error: unknown, restore: () => Promise<void>): Promise<never> {

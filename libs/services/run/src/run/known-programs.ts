@@ -32,11 +32,14 @@ export function stopSignalsOf(
   return ['SIGTERM', 'SIGINT', ...ofImage, ...(isCatchable ? [stopSignal] : [])];
 }
 
+/** It often runs behind another command, such as `python -m` or `poetry run`. */
+export const runsGunicorn = ({ command = [], confirm }: Pick<RunOptions, 'command' | 'confirm'>): boolean =>
+  confirm?.kind === 'gunicorn' || /(?:^|[\s/])gunicorn(?:\s|$)/.test(command.join(' '));
+
 /** gunicorn stops its old workers before the new ones have loaded the application, so it answers nothing during a reload. */
-export function isStalledByReload({
-  command,
-  confirm,
-  reload,
-}: Pick<RunOptions, 'command' | 'confirm' | 'reload'>): boolean {
-  return confirm?.kind === 'gunicorn' || (programNameOf(command) === 'gunicorn' && reload.kind === 'signal');
-}
+export const isStalledByReload = (options: Pick<RunOptions, 'command' | 'confirm' | 'reload'>): boolean =>
+  options.confirm?.kind === 'gunicorn' || (runsGunicorn(options) && options.reload.kind === 'signal');
+
+/** Spring's refresh binds the present keys to the same `@ConfigurationProperties` object, so only a restart takes a key away. */
+export const keepsRemovedKeys = ({ command, reload }: Pick<RunOptions, 'command' | 'reload'>): boolean =>
+  command !== undefined && reload.kind === 'http' && reload.url.endsWith('/actuator/refresh');

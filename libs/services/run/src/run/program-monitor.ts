@@ -41,6 +41,7 @@ export interface HealthListener {
 export class ProgramMonitor {
   readonly #registrar: Registrar | undefined;
   readonly #check: Probe | undefined;
+  readonly #loadCheck: Probe | undefined;
   readonly #timing: Timing;
   readonly #clock: HostClock;
   readonly #logger: Logger;
@@ -50,12 +51,13 @@ export class ProgramMonitor {
 
   constructor(
     registrar: Registrar | undefined,
-    { check, host, instance, logger, timing }: Pick<RunOptions, 'check' | 'host' | 'instance' | 'logger' | 'timing'>,
+    { check, host, instance, loadCheck, logger, timing }: Pick<RunOptions, 'check' | 'host' | 'instance' | 'loadCheck' | 'logger' | 'timing'>,
     listener: HealthListener,
   ) {
     this.#listener = listener;
     this.#registrar = registrar;
     this.#check = check;
+    this.#loadCheck = loadCheck;
     this.#timing = timing;
     this.#clock = host.clock;
     this.#logger = logger;
@@ -111,7 +113,8 @@ export class ProgramMonitor {
     let state: HealthState | undefined;
     let waitedMs = 0;
     while (!signal.aborted) {
-      const error = await failureOf(this.#clock, this.#check, checkTimeoutMs, signal);
+      let error = await failureOf(this.#clock, this.#check, checkTimeoutMs, signal);
+      if (state === undefined) error ??= await failureOf(this.#clock, this.#loadCheck, checkTimeoutMs, signal);
       if (signal.aborted) return;
       const before = state?.health;
       if (state !== undefined) state = stepHealth(state, error === undefined, THRESHOLDS);
