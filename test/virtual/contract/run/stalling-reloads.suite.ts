@@ -42,7 +42,48 @@ export function stallingReloadsSuite(stage: CliStage): void {
     return { app, listed, loadsUntilMs, isLoading: (id: string) => stage.nowMs < (loadsUntilMs.get(id) ?? 0) };
   }
 
+  /** As Spring does, the program binds the keys of its file to an object, and validates that afterwards. */
+  async function startSpring(via: Via) {
+    const app = new Replicas(stage);
+    const beans: Record<string, unknown>[] = [];
+    stage.programs.set('java', ({ command: [, index, file] }) => {
+      const bind = (): Record<string, unknown> => JSON.parse(readFileSync(file!, 'utf8')) as Record<string, unknown>;
+      const bean = (beans[Number(index)] = bind());
+      stage.listeners.set(10_000 + Number(index), (target) => {
+        if (typeof target === 'string' && Object.assign(bean, bind())['percent'] === 95) throw new Error('status 500');
+      });
+    });
+    await app.release({ state: 'one' });
+    for (const i of [0, 1]) {
+      const [port, file] = [10_000 + i, stage.file(`${app.name}-${i}.json`)];
+      const options = `--service ${app.name} --id r${i} --address 127.0.0.1 --port ${port} --config ${app.scope} --file ${file}`;
+      const reload = `--reload http://127.0.0.1:${port}/actuator/refresh`;
+      app.commands.push(stage.start(via, `run ${options} ${reload} -- java ${i} ${file}`));
+    }
+    await app.allRun(1);
+    return { app, beans, starts: () => app.commands.map(({ processes }) => processes.length) };
+  }
+
   describe.each(VIAS)('through the %s', (via) => {
+    it('refreshes Spring for a new or changed key, and restarts it for a removed one', async () => {
+      const { app, beans, starts } = await startSpring(via);
+      await app.allRun(await app.release({ state: 'two', percent: 5 }));
+      expect(starts()).toEqual([1, 1]);
+      await app.allRun(await app.release({ state: 'two' }));
+      expect([beans, starts()]).toEqual([[{ state: 'two' }, { state: 'two' }], [2, 2]]);
+    });
+
+    it('restarts Spring in turn if it has bound a new key of a release that it rejects', async () => {
+      const { app, beans, starts } = await startSpring(via);
+      const registry = new Registry(stage.client);
+      await app.release({ state: 'one', percent: 95 });
+      for (let second = 0; second < 40; second += 1) {
+        await stage.pass(1000);
+        expect((await stage.result(registry.instances(app.name))).map(({ status }) => status)).toContain('UP');
+      }
+      expect([beans, starts()]).toEqual([[{ state: 'one' }, { state: 'one' }], [2, 2]]);
+    });
+
     it.each(['tcp', '/health'])('reloads gunicorn in turn, and keeps calls from the replica that loads: %s', async (check) => {
       const { app, isLoading, listed } = await start(via, 'gunicorn', 2, LOAD_MS, `--check ${check}`);
       await app.release({ state: 'two' });

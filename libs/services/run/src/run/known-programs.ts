@@ -39,3 +39,7 @@ export const runsGunicorn = ({ command = [], confirm }: Pick<RunOptions, 'comman
 /** gunicorn stops its old workers before the new ones have loaded the application, so it answers nothing during a reload. */
 export const isStalledByReload = (options: Pick<RunOptions, 'command' | 'confirm' | 'reload'>): boolean =>
   options.confirm?.kind === 'gunicorn' || (runsGunicorn(options) && options.reload.kind === 'signal');
+
+/** Spring's refresh binds the present keys to the same `@ConfigurationProperties` object, so only a restart takes a key away. */
+export const keepsRemovedKeys = ({ command, reload }: Pick<RunOptions, 'command' | 'reload'>): boolean =>
+  command !== undefined && reload.kind === 'http' && reload.url.endsWith('/actuator/refresh');
