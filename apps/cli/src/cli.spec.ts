@@ -128,6 +128,7 @@ describe('corral', () => {
     [['serve', '--prot', '1'], "corral: unknown option '--prot'; see corral serve --help\n"],
     [['serve', 'a', 'b'], 'corral: too many arguments; write: corral serve [file]; put quotes around text'],
     [['inspect', 'lgo', '.'], "corral: unknown command 'lgo'; did you mean log?\n"],
+    [['members', 'remove', '3'], "corral: unknown command 'remove'; the commands are list, plan, add, delete,"],
     [['inspect', 'log'], "corral: missing required argument 'dir'; write: corral inspect log <dir>\n"],
     [['inspect', 'log', '.', '--after', '0xg'], "'0xg' is invalid. It must be a zxid such as 0x100000003; see"],
     [['inspect', 'log', '.', '--limit', '-1'], "'-1' is invalid. It must be a whole number from 0 on; see"],

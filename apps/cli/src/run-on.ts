@@ -1,6 +1,6 @@
 import { CommanderError, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import { ImportError } from '@corral/importers';
-import { ConfigurationError } from '@corral/primitives';
+import { ConfigurationError, nearest } from '@corral/primitives';
 import { programOf } from './command-line/program.js';
 import { CommandFailedError, Exit, ExitCode, UsageError } from './command.js';
 import { commands } from './commands.js';
@@ -59,7 +59,9 @@ function usageErrorInWords(program: CommandUnknownOpts, { code, message }: Comma
   const path = pathOf(command);
   const [problem = '', suggestion = ''] = message.replace(/^error: /, '').split('\n');
   const [, similar] = /Did you mean (?:one of )?(.+)\?\)$/.exec(suggestion) ?? [];
-  if (similar !== undefined) return `${problem}; did you mean ${similar}?`;
+  // Commander suggests even a command that does something else, such as "promote" for "remove".
+  const isNear = code !== 'commander.unknownCommand' || nearest(command.args[0] ?? '', similar?.split(', ') ?? []);
+  if (similar !== undefined && isNear) return `${problem}; did you mean ${similar}?`;
   const right = `write: ${path} ${command.usage().replace(/^\[options\] ?/, '')}`.trimEnd();
   if (code === 'commander.missingArgument') return `${problem}; ${right}`;
   if (code === 'commander.excessArguments') {
