@@ -236,4 +236,20 @@ describe('a call of a pool', () => {
     const { registry } = await stage.actor();
     await expect(stage.result(registry.pool('none').call(() => 'done'))).rejects.toThrow(NoInstanceError);
   });
+
+  it.each([
+    [
+      { address: '10.0.0.1', metadata: { 'corral-config': 'prod/cart' } },
+      '1 outside the namespace staging, which has its own application for it (start that, or delete its configuration if the service has moved)',
+    ],
+    [
+      { address: '127.0.0.1', host: 'other', hostAddresses: ['192.0.2.1'] },
+      '1 on the loopback of another host (let the service listen on all interfaces)',
+    ],
+  ])('names the cause and the remedy if the only instance, %j, is not meant for the caller', async (spec, reason) => {
+    const { registry } = await stage.actor();
+    registry.reach.useConfig({ namespace: 'staging', application: 'web', statusOf: async () => ({ release: 1 }) });
+    await stage.result(registry.register({ service: 'cart', id: 'a', port: 80, ...spec }));
+    await expect(stage.result(registry.pool('cart').call(() => 'done'))).rejects.toThrow(reason);
+  });
 });

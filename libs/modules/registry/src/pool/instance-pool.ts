@@ -191,14 +191,16 @@ export class ViewPool implements InstancePool {
       this.#reason = { of: instances, text: whyNoWork(instances, 'ejected or already tried') };
     const all = this.#view.instances;
     const withheld = all.length - this.#reach.select(all).length;
-    if (withheld === 0) return new NoInstanceError(this.service, instances.length, conditions, this.#reason.text);
-    const reasons = [this.#reason.text, `${withheld} of another namespace, or on the loopback of another host`];
-    return new NoInstanceError(
-      this.service,
-      instances.length + withheld,
-      conditions,
-      reasons.filter(Boolean).join(', '),
-    );
+    const foreign = all.length - this.#reach.selectByNamespace(all).length;
+    const reasons = [
+      this.#reason.text,
+      foreign > 0 &&
+        `${foreign} outside the namespace ${this.#reach.config?.namespace}, which has its own application for it (start that, or delete its configuration if the service has moved)`,
+      withheld > foreign &&
+        `${withheld - foreign} on the loopback of another host (let the service listen on all interfaces)`,
+    ];
+    const reason = reasons.filter(Boolean).join(', ') || undefined;
+    return new NoInstanceError(this.service, instances.length + withheld, conditions, reason);
   }
 
   #done(candidate: PoolEntry, outcome: CallOutcome): void {
