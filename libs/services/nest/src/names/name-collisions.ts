@@ -72,7 +72,12 @@ export class NameCollisions implements OnApplicationBootstrap, OnModuleDestroy {
     ];
     const passed = this.state.holdRoles(Promise.all(checks));
     if (await endsWithin(clock, CHECK_MS_MAX, passed)) return;
-    passed.catch((error: unknown) => log('error', 'this replica takes no roles', { error: messageOf(error) }));
+    passed.catch((error: unknown) => {
+      if (signal.aborted) return;
+      // A replica that served on would let its deployment stop the old ones, and nobody would run the jobs any more.
+      log('error', 'shutting down', { error: messageOf(error) });
+      process.kill(process.pid, 'SIGTERM');
+    });
   }
 
   #usedNames(): OwnName[] {
