@@ -1,11 +1,12 @@
 /** Reads many scopes for one request, because a client that asked for each would wait for a round trip each time. */
-import type { ConfigStore, Scope, SubscriberInfo } from '@corral/live-config';
+import type { ConfigStore, ReleaseInfo, Scope, SubscriberInfo } from '@corral/live-config';
 import { inBatches } from '@corral/timing';
 import type { NamespaceContents, Rejection, ScopeContents, ScopeList } from '../contract/config/responses.js';
 import { DEFAULTS } from '../contract/config/scope.js';
 
-/** A page ends with the scope that takes it beyond this length. */
+/** A page ends with the scopes that take it beyond this length. */
 const PAGE_LENGTH = 4 * 1024 * 1024;
+const TOGETHER_MAX = 50;
 
 type Call = { readonly signal: AbortSignal | undefined };
 
@@ -40,7 +41,7 @@ export async function listScopes(
   return { scopes: scopes.sort((a, b) => (orderOf(a) < orderOf(b) ? -1 : 1)) };
 }
 
-/** The scopes are read one by one, so that a page holds little more than its limit in memory. */
+/** Only small scopes are read together, so that a page holds little more than its limit in memory. */
 export async function readContents(
   store: ConfigStore,
   namespace: string,
@@ -48,25 +49,48 @@ export async function readContents(
   call: Call,
 ): Promise<NamespaceContents> {
   const names = [DEFAULTS, ...(await store.listApplications(namespace, call))].sort();
+  const wanted = names.filter((each) => after === undefined || each > after);
   const scopes: ScopeContents[] = [];
   let length = 0;
-  for (const name of names.filter((each) => after === undefined || each > after)) {
-    if (length > PAGE_LENGTH) return { scopes, next: scopes.at(-1)!.application ?? DEFAULTS };
-    const scope = { namespace, ...(name !== DEFAULTS && { application: name }) };
-    const contents = await readScopeContents(store, scope, call);
-    if (contents.release === 0) continue;
-    scopes.push(contents);
-    length += JSON.stringify(contents).length;
+  while (wanted.length > 0) {
+    const listed = await inBatches(wanted.splice(0, TOGETHER_MAX), (name) =>
+      listScope(store, { namespace, ...(name !== DEFAULTS && { application: name }) }, call),
+    );
+    const isSmall = listed.every(({ info }) => bytesOf(info) < PAGE_LENGTH / TOGETHER_MAX);
+    for (const some of isSmall ? [listed] : listed.map((each) => [each])) {
+      if (length > PAGE_LENGTH) return { scopes, next: scopes.at(-1)!.application ?? DEFAULTS };
+      const read = (await inBatches(some, (each) => readListed(store, each, call))).filter(
+        ({ release }) => release > 0,
+      );
+      scopes.push(...read);
+      length += JSON.stringify(read).length;
+    }
   }
   return { scopes };
 }
 
-export async function readScopeContents(store: ConfigStore, scope: Scope, call: Call): Promise<ScopeContents> {
-  const [{ application }, { release }] = [scope, await store.status(scope, call)];
-  if (release === 0) return { application, release, documents: [], schemas: {} };
-  const [at, info] = [{ release, ...call }, await store.release(scope, release, call)];
+export const readScopeContents = async (store: ConfigStore, scope: Scope, call: Call): Promise<ScopeContents> =>
+  readListed(store, await listScope(store, scope, call), call);
+
+/** A scope with its release in force, if it has one. */
+interface Listed {
+  readonly scope: Scope;
+  readonly info: ReleaseInfo | undefined;
+}
+
+const bytesOf = (info: Listed['info']): number => info?.documents.reduce((sum, each) => sum + each.sizeBytes, 0) ?? 0;
+
+async function listScope(store: ConfigStore, scope: Scope, call: Call): Promise<Listed> {
+  const { release } = await store.status(scope, call);
+  return { scope, info: release === 0 ? undefined : await store.release(scope, release, call) };
+}
+
+async function readListed(store: ConfigStore, { info, scope }: Listed, call: Call): Promise<ScopeContents> {
+  const { application } = scope;
+  if (info === undefined) return { application, release: 0, documents: [], schemas: {} };
+  const { release } = info;
   const documents = await inBatches(info.documents, ({ name, profile }) =>
-    store.getDocument(scope, { name, profile }, at),
+    store.getDocument(scope, { name, profile }, { release, ...call }),
   );
   const schemas = await inBatches(
     info.schemas,
