@@ -87,17 +87,17 @@ export class ScopeReader {
   /** Works like `current`, for a znode that has already been read. @throws NewerFormatError */
   async pointerIn(scope: Scope, znode: Znode | undefined, signal?: AbortSignal): Promise<CurrentZnode> {
     const paths = this.paths(scope);
-    const read = readCurrentRelease(znode, paths.current);
-    if (!(read instanceof IntegrityError)) return read;
+    const read = znode && readCurrentRelease(znode, paths.current);
+    if (read !== undefined && !(read instanceof IntegrityError)) return read;
     const backup = await recoverCurrentRelease(this.#client, paths, signal);
     // The first release writes the current release and its backup in one multi. Reading again therefore tells a new scope from a damaged
     // one.
     const again = await this.#client.getOrUndefined(paths.current, withSignal(signal));
-    const reread = readCurrentRelease(again, paths.current);
-    if (!(reread instanceof IntegrityError)) return reread;
     const version = again?.stat.version;
     const wasNeverWritten = backup === undefined && (again === undefined || again.data.length === 0);
     if (wasNeverWritten) return { current: NEVER_RELEASED, version };
+    const reread = readCurrentRelease(again, paths.current);
+    if (!(reread instanceof IntegrityError)) return reread;
     return { current: backup ?? NEVER_RELEASED, version, damage: reread };
   }
 

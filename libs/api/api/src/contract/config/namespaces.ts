@@ -1,5 +1,6 @@
 import type { Approval, ApprovalDetails, NamespacePlan, NamespacePolicy } from '@corral/live-config';
 import { limits } from '@corral/live-config/internal';
+import { FastPath } from '../input/fast-path.js';
 import {
   FlagField,
   IntegerField,
@@ -64,6 +65,7 @@ export class PlanDto {
   readonly strategy?: string;
 }
 
+@FastPath()
 export class ScopedReleaseDto extends CheckReleaseDto {
   @NameField({ description: "Default: the namespace's defaults", optional: true, example: 'pricing' })
   readonly application?: string;
