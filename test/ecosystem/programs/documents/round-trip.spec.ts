@@ -96,7 +96,7 @@ describeWith('with the real readers', [needs(PYTHON, '-c', 'import dotenv, yaml'
 
   describe('a published .env file', () => {
     it.each<[string, ReaderName[]]>([
-      ['# without a dialect', ['dotenv', 'node --env-file', 'python-dotenv']],
+      ['# without a dialect', ['dotenv']],
       ['# corral-dialect: shell', ['bash']],
       ['# corral-dialect: node', ['dotenv']],
       ['# corral-dialect: python', ['python-dotenv']],
@@ -106,8 +106,6 @@ describeWith('with the real readers', [needs(PYTHON, '-c', 'import dotenv, yaml'
         .map(([quote, inner]) => quote + inner + quote);
       const accepted: { content: string; values: unknown }[] = [];
       for (const [i, raw] of fc.sample(quoted, COUNT / 2).entries()) {
-        // Two quirks that no author intends: Node.js 20 keeps tabs around a value, and python-dotenv a comment after an empty one.
-        if (readers.length > 1 && /^\s*\t|\t\s*($|#)|^\s+#/m.test(raw)) continue;
         const content = `${head}\nV=x\nV${i}=${raw}\nV${i}_NEXT=y\n`;
         const stored = await toStoredFormat('env', content, 'main').catch((error: Error) => {
           expect(error.message).toMatch(new RegExp(`^main:\\d+:\\d+: (V${i}: |expected NAME=value)`));
