@@ -53,7 +53,7 @@ async function isInUse(client: Client): Promise<boolean> {
       if (!(error instanceof NoAuthError)) throw error;
       return undefined;
     });
-    if (name !== 'zookeeper' && (stat?.ctimeMs ?? 0) < Date.now() - NEW_TREE_MS_MAX) return true;
+    if (name !== 'zookeeper' && (stat?.ctimeMs ?? 0) < HostClock.system.wallClockMs() - NEW_TREE_MS_MAX) return true;
   }
   return false;
 }

@@ -13,7 +13,7 @@ import type { SourceFormat } from '../values/documents.js';
 import { overridesDocument } from '../values/effective.js';
 import { type EncryptableDocument, hasEncryptedValues } from '../values/encryption/encrypted-document.js';
 import { InvalidInputError } from '../values/errors.js';
-import { DeclaredKeys, unreadInWords } from '../values/keys/declared-keys.js';
+import { type DeclaredKeys, unreadInWords } from '../values/keys/declared-keys.js';
 import { byId, describeScope, documentId, type Scope } from '../values/names.js';
 import { type ConfigValue, leavesOf } from '../values/tree.js';
 import { applyChanges, type Draft, prepareChanges, type PreparedChange, withSchemas } from './draft.js';
