@@ -19,6 +19,18 @@ export async function planClosing(client: Client, roles: AccessRoles): Promise<A
   return walkAcls(client, await policyFor(client, roles), false);
 }
 
+/** Returns the roots that the roles leave open to everyone. Corral does not close those, because they may belong to another program. */
+export async function openRootsOf(client: Client, roles: AccessRoles): Promise<string[]> {
+  const listed = new Set(policyOfRoles(roles).rules.flatMap(({ paths }) => paths.map((path) => path.split('/')[1])));
+  const open: string[] = [];
+  for (const name of (await client.children('/')).filter((each) => !listed.has(each)).sort()) {
+    // A root that this client may not see, or that has just been deleted, is not open.
+    const { acl } = await client.getAcl(`/${name}`).catch(() => ({ acl: [] }));
+    if (acl.some(isWorld)) open.push(`/${name}`);
+  }
+  return open;
+}
+
 /**
  * Puts the roles in force: first for znodes that clients create from now on, then for those that exist. Changes nothing that is as it should be, so it can be
  * repeated after an interruption. @throws NotAdminError before anything is changed, unless the client is one of the admins

@@ -180,6 +180,13 @@ export function describeClosedTree(kind: ServerKind): void {
     expect(await acl('close', 'acl.yaml')).toBe('all ACLs are as they should be\n');
   }, 120_000);
 
+  it('names a root that the roles do not list, while it is open', async () => {
+    await clientOf('platform').create('/staging', null, { acl: OPEN_ACL });
+    const output = await acl('close', 'acl.yaml');
+    await clientOf('platform').delete('/staging');
+    expect(output).toMatch(/^\/staging is open to every client; .*\n$/);
+  });
+
   describe.each(ROLES)('%s', (role) => {
     it.each(Object.entries(OPERATIONS))('%s', async (_, { allowed, run }) => {
       const outcome = await run(clientOf(role), role).then(

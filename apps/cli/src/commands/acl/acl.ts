@@ -2,7 +2,7 @@ import type { Command } from '@commander-js/extra-typings';
 import type { Client } from '@corral/client';
 import { type Acl, formatAcl, maskDigests, parseAcl } from '@corral/model';
 import { readAccessFile } from '../../acls/access-file.js';
-import { closeTree, NotAdminError, openTree, planClosing, planOpening } from '../../acls/change-acls.js';
+import { closeTree, NotAdminError, openRootsOf, openTree, planClosing, planOpening } from '../../acls/change-acls.js';
 import { makeIdentity } from '../../acls/make-identity.js';
 import type { AclChange, AclChanges } from '../../acls/walk-acls.js';
 import { type DefineCommand, notes } from '../../command-line/command-table.js';
@@ -38,7 +38,8 @@ function defineRoles(group: Command): void {
       }
       await withClient(options, async (client) => {
         try {
-          await print(options, await (apply === true ? closeTree : planClosing)(client, roles), apply === true);
+          const changes = await (apply === true ? closeTree : planClosing)(client, roles);
+          await print(options, { ...changes, open: await openRootsOf(client, roles) }, apply === true);
         } catch (error) {
           if (!(error instanceof NotAdminError)) throw error;
           throw new CommandFailedError(`${error.message}; nothing was changed`, { cause: error });
@@ -76,7 +77,11 @@ function defineRoles(group: Command): void {
     });
 }
 
-async function print(options: OutputOptions, { changes, denied }: AclChanges, isApplied: boolean): Promise<void> {
+async function print(
+  options: OutputOptions,
+  { changes, denied, open = [] }: AclChanges & { readonly open?: readonly string[] },
+  isApplied: boolean,
+): Promise<void> {
   const shown = changes.map(({ from, path, to, znodeCount }) => ({
     path,
     znodeCount,
@@ -84,9 +89,10 @@ async function print(options: OutputOptions, { changes, denied }: AclChanges, is
     to: textOf(to),
   }));
   const rows = shown.map(({ from, path, to, znodeCount }) => [path, String(znodeCount), from, to]);
-  await show(options, { applied: isApplied, changes: shown, denied }, () => {
-    if (rows.length === 0) return denied.length === 0 ? ['all ACLs are as they should be'] : [];
-    const table = tableOf([['PATH', 'ZNODES', 'FROM', 'TO'], ...rows]);
+  await show(options, { applied: isApplied, changes: shown, denied, ...(open.length > 0 && { open }) }, () => {
+    const left = open.map((root) => `${root} is open to every client; to close it, list it under "paths" in the roles`);
+    if (rows.length === 0) return denied.length + open.length === 0 ? ['all ACLs are as they should be'] : left;
+    const table = [...tableOf([['PATH', 'ZNODES', 'FROM', 'TO'], ...rows]), ...left];
     return isApplied ? table : [...table, 'nothing was changed; --apply makes these changes'];
   });
   const [first] = denied;
