@@ -111,3 +111,19 @@ it.each<[string, Rates, Rates]>([
   };
   expect(Array.from({ length: 40 }, isStopped).filter(Boolean).length).toBeLessThanOrEqual(2);
 });
+
+it('does not take a route for lost because a scanner dilutes its share', () => {
+  const random = seeded(1);
+  const usual = { 'GET /items': 3.5, 'GET /a': 0.5, 'GET /b': 0.5, 'GET /c': 0.5, 'GET /d': 0.5, 'GET /e': 0.5 };
+  const isStopped = (): boolean => {
+    const stage = new SimulatedStage(3);
+    const serve = (second: number): void =>
+      stage.counters.forEach((counter, i) => {
+        for (const [route, rate] of Object.entries(usual)) counter.count('served', poisson(rate, random), route);
+        if (i === 0 && second >= 0) counter.count('refused', poisson(1.6, random), UNKNOWN_PATHS);
+      });
+    for (stage.second = -20; stage.second < 0; stage.second += 1) serve(stage.second);
+    return stage.run(serve);
+  };
+  expect(Array.from({ length: 100 }, isStopped).filter(Boolean).length).toBeLessThanOrEqual(2);
+});

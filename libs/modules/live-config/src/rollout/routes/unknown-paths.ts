@@ -22,12 +22,20 @@ export function findLostRoutes(window: Window, past: RouteHistograms): string[] 
   return expected - found > shortfallMin || lost.length > 0 || !hasScanner(canaries, reference) ? lost : undefined;
 }
 
-/** Whether a route's share of all requests has halved, and the unknown paths have gained about as much. */
+/** Whether a route's share of the requests has halved, and the unknown paths have gained about as much. */
 function isLost(route: string, canaries: RouteHistograms, reference: RouteHistograms): boolean {
   const [own, usual] = [canaries, reference].map((routes) => shareAmong(routes, [route])) as [Sample, Sample];
   const gain = shareOf(unknownIn(canaries)) - shareOf(unknownIn(reference));
   const isMatch = gain > shareOf(usual) / GAIN_MAX && gain < GAIN_MAX * shareOf(usual);
-  return isMatch && shareOf(own) < shareOf(usual) / 2 && chanceOf(usual, own) <= MIX_CHANCE;
+  // A scanner lowers the share of every route, so the loss must show among the known paths.
+  const known = (sample: Sample, routes: RouteHistograms): Sample => ({
+    ...sample,
+    all: countOf(routes, ALL_REQUESTS),
+  });
+  const [left, before] = [known(own, canaries), known(usual, reference)];
+  // Each route is one more chance of a false match.
+  const chanceMax = MIX_CHANCE / routesOf(reference).length;
+  return isMatch && shareOf(left) < shareOf(before) / 2 && chanceOf(before, left) <= chanceMax;
 }
 
 /** A scanner lowers the share of the routes without a wildcard. A gateway has no such routes, so nothing speaks for a scanner there. */
