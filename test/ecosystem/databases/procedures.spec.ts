@@ -20,8 +20,8 @@ const needsVersion18 = (): string | undefined => (existsSync(BIN_18) ? undefined
 
 /** The manual of 0.3.0 recommended a sidecar with this template, and such setups must keep working. */
 const SIDECAR_TEMPLATE = `{% for setting in config %}{% assign first = setting[1] | json | slice: 0 %}{% if first == '{' %}{% for part in setting[1] %}
-{{ setting[0] }}.{{ part[0] }} = '{{ part[1] | replace: "'", "''" }}'{% endfor %}{% else %}
-{{ setting[0] }} = '{{ setting[1] | replace: "'", "''" }}'{% endif %}{% endfor %}
+{{ setting[0] }}.{{ part[0] }} = '{{ part[1] | replace: "'", "''" | raw }}'{% endfor %}{% else %}
+{{ setting[0] }} = '{{ setting[1] | replace: "'", "''" | raw }}'{% endif %}{% endfor %}
 `;
 
 const archiving: Database = {
