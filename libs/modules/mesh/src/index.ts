@@ -21,6 +21,7 @@ export {
   type ServiceSecurity,
 } from './security/security.js';
 export { checkTargets, type TrafficIssue } from './traffic/check-targets.js';
+export * from './traffic/clusters.js';
 export { patternsIn, type PlacedPattern } from './traffic/patterns.js';
 export { trafficSchema } from './traffic/schema.js';
 export { routeTargets } from './traffic/targets.js';

@@ -1,7 +1,7 @@
 import type { Failover } from '@corral/failover';
+import { clusterTarget } from '@corral/mesh';
 import type { ServiceInstance } from '@corral/registry';
 import { endpointsOf } from '@corral/serving';
-import { clusterTarget } from '../envoy/cluster-name.js';
 import { loadAssignment } from '../envoy/endpoints.js';
 import { EncodedResource } from '../resources/resource-encoder.js';
 import { type ActiveAddress, activeInstance } from './mesh-instances.js';

@@ -1,7 +1,6 @@
-import { inboundPolicy, type ServiceSecurity } from '@corral/mesh';
+import { clusterTarget, inboundPolicy, type ServiceSecurity } from '@corral/mesh';
 import type { ServiceInstance } from '@corral/registry';
 import { describe, expect, it } from '@jest/globals';
-import { clusterTarget } from '../envoy/cluster-name.js';
 import { activeInstance, meshInstance, prefersMutualTls, reachOf } from './mesh-instances.js';
 
 const instance = (fields: object): ServiceInstance =>

@@ -1,8 +1,7 @@
-import { hasRules, type InboundPolicy } from '@corral/mesh';
+import { type EndpointsTarget, hasRules, type InboundPolicy } from '@corral/mesh';
 import { isServing, type ServiceInstance } from '@corral/registry';
 import { namedPort, regionOf } from '@corral/registry/internal';
 import { isIP } from 'node:net';
-import type { EndpointsTarget } from '../envoy/cluster-name.js';
 import type { MeshInstance } from '../envoy/endpoints.js';
 
 /** Where the active of a failover group is. */

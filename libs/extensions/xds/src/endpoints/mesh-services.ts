@@ -1,10 +1,5 @@
 import type { Timers } from '@corral/client';
 import type { ConfigStore } from '@corral/live-config';
-import type { ServiceTraffic } from '@corral/mesh';
-import { Listeners } from '@corral/primitives';
-import type { Registry, ServiceInstance, ServiceView } from '@corral/registry';
-import { isServiceName, Reach as Selection } from '@corral/registry/internal';
-import { isOfferedAt } from '@corral/serving';
 import {
   clusterName,
   clusterTarget,
@@ -12,7 +7,12 @@ import {
   failoverName,
   mixedName,
   mutualTlsName,
-} from '../envoy/cluster-name.js';
+  type ServiceTraffic,
+} from '@corral/mesh';
+import { Listeners } from '@corral/primitives';
+import type { Registry, ServiceInstance, ServiceView } from '@corral/registry';
+import { isServiceName, Reach as Selection } from '@corral/registry/internal';
+import { isOfferedAt } from '@corral/serving';
 import { loadAssignment } from '../envoy/endpoints.js';
 import { EncodedResource } from '../resources/resource-encoder.js';
 import { isServedBy, meshInstance, type Reach, reachOf } from './mesh-instances.js';

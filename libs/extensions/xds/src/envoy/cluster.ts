@@ -1,5 +1,13 @@
-import type { BalancingPolicy, CircuitLimits, EjectionPolicy, ServiceTraffic, TlsPolicy } from '@corral/mesh';
-import { clusterTarget, endpointsName, mixedName } from './cluster-name.js';
+import {
+  type BalancingPolicy,
+  type CircuitLimits,
+  clusterTarget,
+  type EjectionPolicy,
+  endpointsName,
+  mixedName,
+  type ServiceTraffic,
+  type TlsPolicy,
+} from '@corral/mesh';
 import { anyOf, duration, emptyAny, FROM_THIS_SERVER, given, type Message, type Reader, wrapped } from './messages.js';
 import { clientSocket, UNMIGRATED_MARK } from './mutual-tls.js';
 

@@ -1,7 +1,5 @@
-import type { ServiceTraffic } from '@corral/mesh';
+import { clusterName, clusterNames, clusterTarget, endpointsName, mixedName, type ServiceTraffic } from '@corral/mesh';
 import { expect, it } from '@jest/globals';
-import { clusterNames } from '../resources/mesh-release.js';
-import { clusterName, clusterTarget, endpointsName, mixedName } from './cluster-name.js';
 import { routesOf } from './route.js';
 
 it('routes to a cluster for each named port, and lists every such cluster', () => {

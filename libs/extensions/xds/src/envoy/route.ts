@@ -1,13 +1,16 @@
-import type {
-  FaultPolicy,
-  HeaderMatch,
-  MirrorPolicy,
-  RetryPolicy,
-  RouteMatch,
-  RoutePolicy,
-  ServiceTraffic,
+import {
+  type FaultPolicy,
+  type HeaderMatch,
+  inherited,
+  mirrorCluster,
+  type MirrorPolicy,
+  mutualTlsName,
+  type RetryPolicy,
+  type RouteMatch,
+  type RoutePolicy,
+  type ServiceTraffic,
+  sharesOf,
 } from '@corral/mesh';
-import { clusterName, mutualTlsName } from './cluster-name.js';
 import { anyOf, duration, emptyAny, fraction, given, type Message, type Reader } from './messages.js';
 
 /** The name of the filter that adds faults, in listeners and in routes. */
@@ -49,38 +52,6 @@ export function routesOf(
   ];
 }
 
-/** Returns the policy of each route with what it inherits, and then that of all other requests. */
-export function policiesOf(traffic: ServiceTraffic): readonly RoutePolicy[] {
-  return [...(traffic.routes ?? []).map((route) => inherited(route, traffic)), traffic];
-}
-
-/** Returns the clusters that the routes of a service lead to. */
-export function calledClusters(service: string, traffic: ServiceTraffic): readonly string[] {
-  const shares = policiesOf(traffic).flatMap((policy) => sharesOf(service, policy));
-  return [...new Set(shares.map(({ name }) => name))];
-}
-
-/** The clusters of named ports that these routes or their mirrors lead to. */
-export function portClusters(service: string, traffic: ServiceTraffic): readonly string[] {
-  return policiesOf(traffic)
-    .filter(({ portName }) => portName !== undefined)
-    .flatMap((policy) => [
-      ...sharesOf(service, policy).map(({ name }) => name),
-      ...(policy.mirror === undefined ? [] : [mirrorCluster(policy.mirror, service, policy.portName)]),
-    ]);
-}
-
-/** What a route does not say, the service says. A route that names another service does not take over the versions or the port of this one. */
-export function inherited(route: RoutePolicy, traffic: ServiceTraffic): RoutePolicy {
-  const { service, versions, timeoutMs, retries, mirror, fault } = traffic;
-  const hasTarget = route.service !== undefined || route.versions !== undefined;
-  const portName = route.service === undefined ? traffic.portName : undefined;
-  return {
-    ...given({ portName, timeoutMs, retries, mirror, fault, ...(hasTarget ? {} : { service, versions }) }),
-    ...route,
-  };
-}
-
 /** What all routes to a service have in common. */
 interface RouteOwner {
   readonly service: string;
@@ -115,16 +86,6 @@ function destination(service: string, policy: RoutePolicy, secured: readonly str
   }));
   if (shares.length === 1) return { cluster: shares[0]!.name };
   return { weightedClusters: { clusters: shares.map(({ name, weight }) => ({ name, weight: { value: weight } })) } };
-}
-
-/** The clusters that get the requests, each with its weight. */
-export function sharesOf(
-  called: string,
-  { portName, service = called, versions = {} }: RoutePolicy,
-): readonly { name: string; weight: number }[] {
-  const shares = Object.entries(versions).filter(([, weight]) => weight > 0);
-  if (shares.length === 0) return [{ name: clusterName({ service, portName }), weight: 1 }];
-  return shares.map(([version, weight]) => ({ name: clusterName({ service, version, portName }), weight }));
 }
 
 function pathAndHeaders({ headers = {}, path, pathPattern, pathPrefix = '/' }: RouteMatch, reader: Reader): Message {
@@ -175,11 +136,6 @@ function mirrorPolicy(mirror: MirrorPolicy, called: string, portName: string | u
     cluster: mirrorCluster(mirror, called, portName),
     runtimeFraction: { defaultValue: fraction(mirror.percent ?? 100) },
   };
-}
-
-/** A copy speaks the protocol of its original, so it goes to the port of the same name. */
-function mirrorCluster({ service, version }: MirrorPolicy, called: string, portName: string | undefined): string {
-  return clusterName({ service: service ?? called, version, portName });
 }
 
 function faultConfig({ abortPercent = 100, abortStatus, delayMs, delayPercent = 100 }: FaultPolicy): Message {

@@ -1,7 +1,13 @@
+import {
+  clusterName,
+  inherited,
+  policiesOf,
+  type RoutePolicy,
+  type ServiceTraffic,
+  sharesOf,
+  type TrafficConfig,
+} from '@corral/mesh';
 /** A version without a serving instance gives its share to the serving versions that have a share in the same route. */
-import type { RoutePolicy, ServiceTraffic, TrafficConfig } from '@corral/mesh';
-import { clusterName } from './cluster-name.js';
-import { inherited, policiesOf, sharesOf } from './route.js';
 
 /** Returns the clusters of a service's routes that divide their requests with another cluster. */
 export function splitClusters(called: string, traffic: ServiceTraffic): readonly string[] {

@@ -1,6 +1,6 @@
+import { clusterTarget } from '@corral/mesh';
 import type { CallEdge } from '@corral/registry';
 import type { CallerQuestion, CallerRow, CallerUsage } from '@corral/registry/internal';
-import { clusterTarget } from '../envoy/cluster-name.js';
 import type { ProxyStream } from '../stream/proxy-stream.js';
 import type { ProxyResources } from './proxy-resources.js';
 import type { Proxy } from './proxy.js';

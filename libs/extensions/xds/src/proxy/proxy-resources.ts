@@ -1,11 +1,10 @@
+import { calledClusters, clusterName, clusterTarget, failoverName } from '@corral/mesh';
 import type { MeshGroup } from '../endpoints/mesh-groups.js';
 import { prefersMutualTls } from '../endpoints/mesh-instances.js';
 import { type MeshServices, noEndpoints } from '../endpoints/mesh-services.js';
 import type { VisibleServices } from '../endpoints/visible-services.js';
-import { clusterName, clusterTarget, failoverName } from '../envoy/cluster-name.js';
 import { APPLICATION_CLUSTER, applicationEndpoints, grpcServerAddress, INBOUND_ROUTES } from '../envoy/inbound.js';
 import { OUTBOUND_ROUTES } from '../envoy/listener.js';
-import { calledClusters } from '../envoy/route.js';
 import { splitClusters } from '../envoy/serving-shares.js';
 import { upstreamListener, upstreamListenerName } from '../envoy/tcp.js';
 import { GrpcRoutes } from '../resources/grpc-routes.js';

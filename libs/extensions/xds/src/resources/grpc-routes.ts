@@ -1,7 +1,5 @@
-import type { TrafficConfig } from '@corral/mesh';
-import { mutualTlsName } from '../envoy/cluster-name.js';
+import { calledClusters, mutualTlsName, type TrafficConfig } from '@corral/mesh';
 import { serviceRoutes } from '../envoy/route-configuration.js';
-import { calledClusters } from '../envoy/route.js';
 import { EncodedResource } from './resource-encoder.js';
 
 /** The routes of proxyless gRPC to one service. */

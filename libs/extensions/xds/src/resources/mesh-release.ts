@@ -1,5 +1,16 @@
-import { type InboundPolicy, inboundPolicy, routeTargets, type ServiceTraffic, type TrafficConfig } from '@corral/mesh';
-import { clusterName, type ClusterTarget, clusterTarget, endpointsName, mixedName } from '../envoy/cluster-name.js';
+import {
+  calledClusters,
+  clusterName,
+  clusterNames,
+  type ClusterTarget,
+  clusterTarget,
+  endpointsName,
+  inboundPolicy,
+  type InboundPolicy,
+  mixedName,
+  type ServiceTraffic,
+  type TrafficConfig,
+} from '@corral/mesh';
 import { cluster, mixedCluster, mutualTlsCluster } from '../envoy/cluster.js';
 import {
   APPLICATION_CLUSTER,
@@ -21,7 +32,6 @@ import {
 } from '../envoy/listener.js';
 import type { Reader } from '../envoy/messages.js';
 import { outboundRoutes } from '../envoy/route-configuration.js';
-import { calledClusters, portClusters } from '../envoy/route.js';
 import { splitClusters, withServingShares } from '../envoy/serving-shares.js';
 import { GrpcRoutes } from './grpc-routes.js';
 import { EncodedResource } from './resource-encoder.js';
@@ -186,16 +196,4 @@ export class MeshRelease {
     if (oldest !== undefined && this.#byName.size > RESOURCES_MAX) this.#byName.delete(oldest);
     return known;
   }
-}
-
-/** The names of the clusters that an Envoy needs: each service, and each version and named port that documents lead to. */
-export function clusterNames(services: readonly string[], config: TrafficConfig): readonly string[] {
-  const known = new Set(services);
-  const versions = routeTargets(config).filter(({ service }) => known.has(service));
-  const ports = Object.entries(config.services ?? {})
-    .flatMap(([service, traffic]) => portClusters(service, traffic))
-    .filter((name) => known.has(clusterTarget(name).service));
-  return [
-    ...new Set([...[...services.map((service) => ({ service })), ...versions].map(clusterName), ...ports]),
-  ].sort();
 }

@@ -2,11 +2,9 @@ import type { Client } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
 import { ConfigStore, LiveConfigError } from '@corral/live-config';
 import { loadTrafficCheck, TRAFFIC_APPLICATION } from '@corral/live-config/internal';
-import type { TrafficConfig } from '@corral/mesh';
+import { calledClusters, clusterTarget, type TrafficConfig } from '@corral/mesh';
 import { Registry } from '@corral/registry';
 import { isServedBy } from '../endpoints/mesh-instances.js';
-import { clusterTarget } from '../envoy/cluster-name.js';
-import { calledClusters } from '../envoy/route.js';
 import { withServingShares } from '../envoy/serving-shares.js';
 
 /** A version to which a traffic policy gives a share, and which has no serving instance. */

@@ -1,4 +1,6 @@
-import type { ServiceTraffic } from '@corral/mesh';
+/** Which clusters of instances a policy leads to, and their names. */
+import { routeTargets } from './targets.js';
+import type { MirrorPolicy, RoutePolicy, ServiceTraffic, TrafficConfig } from './traffic.js';
 
 /** A service, or the instances of one of its versions. */
 export interface ClusterTarget {
@@ -86,4 +88,65 @@ function serviceTarget(cluster: string, isTls: boolean): EndpointsTarget {
   const slash = cluster.indexOf('/');
   if (slash < 0) return { service: cluster, isTls };
   return { service: cluster.slice(0, slash), version: cluster.slice(slash + 1), isTls };
+}
+
+/** Returns the policy of each route with what it inherits, and then that of all other requests. */
+export function policiesOf(traffic: ServiceTraffic): readonly RoutePolicy[] {
+  return [...(traffic.routes ?? []).map((route) => inherited(route, traffic)), traffic];
+}
+
+/** Returns the clusters that the routes of a service lead to. */
+export function calledClusters(service: string, traffic: ServiceTraffic): readonly string[] {
+  const shares = policiesOf(traffic).flatMap((policy) => sharesOf(service, policy));
+  return [...new Set(shares.map(({ name }) => name))];
+}
+
+/** The clusters of named ports that these routes or their mirrors lead to. */
+function portClusters(service: string, traffic: ServiceTraffic): readonly string[] {
+  return policiesOf(traffic)
+    .filter(({ portName }) => portName !== undefined)
+    .flatMap((policy) => [
+      ...sharesOf(service, policy).map(({ name }) => name),
+      ...(policy.mirror === undefined ? [] : [mirrorCluster(policy.mirror, service, policy.portName)]),
+    ]);
+}
+
+/** What a route does not say, the service says. A route that names another service does not take over the versions or the port of this one. */
+export function inherited(route: RoutePolicy, traffic: ServiceTraffic): RoutePolicy {
+  const { service, versions, timeoutMs, retries, mirror, fault } = traffic;
+  const hasTarget = route.service !== undefined || route.versions !== undefined;
+  const portName = route.service === undefined ? traffic.portName : undefined;
+  const taken = { portName, timeoutMs, retries, mirror, fault, ...(hasTarget ? {} : { service, versions }) };
+  return { ...Object.fromEntries(Object.entries(taken).filter(([, value]) => value !== undefined)), ...route };
+}
+
+/** The clusters that get the requests, each with its weight. */
+export function sharesOf(
+  called: string,
+  { portName, service = called, versions = {} }: RoutePolicy,
+): readonly { name: string; weight: number }[] {
+  const shares = Object.entries(versions).filter(([, weight]) => weight > 0);
+  if (shares.length === 0) return [{ name: clusterName({ service, portName }), weight: 1 }];
+  return shares.map(([version, weight]) => ({ name: clusterName({ service, version, portName }), weight }));
+}
+
+/** A copy speaks the protocol of its original, so it goes to the port of the same name. */
+export function mirrorCluster(
+  { service, version }: MirrorPolicy,
+  called: string,
+  portName: string | undefined,
+): string {
+  return clusterName({ service: service ?? called, version, portName });
+}
+
+/** The names of the clusters that an Envoy needs: each service, and each version and named port that documents lead to. */
+export function clusterNames(services: readonly string[], config: TrafficConfig): readonly string[] {
+  const known = new Set(services);
+  const versions = routeTargets(config).filter(({ service }) => known.has(service));
+  const ports = Object.entries(config.services ?? {})
+    .flatMap(([service, traffic]) => portClusters(service, traffic))
+    .filter((name) => known.has(clusterTarget(name).service));
+  return [
+    ...new Set([...[...services.map((service) => ({ service })), ...versions].map(clusterName), ...ports]),
+  ].sort();
 }
