@@ -27,10 +27,10 @@ function isLost(route: string, canaries: RouteHistograms, reference: RouteHistog
   const [own, usual] = [canaries, reference].map((routes) => shareAmong(routes, [route])) as [Sample, Sample];
   const gain = shareOf(unknownIn(canaries)) - shareOf(unknownIn(reference));
   const isMatch = gain > shareOf(usual) / GAIN_MAX && gain < GAIN_MAX * shareOf(usual);
-  // A scanner lowers the share of every route, so the loss must show among the known paths.
+  // A scanner lowers the share of every route, so the loss must show among the known paths, if any are left.
   const known = (sample: Sample, routes: RouteHistograms): Sample => ({
     ...sample,
-    all: countOf(routes, ALL_REQUESTS),
+    all: countOf(routes, ALL_REQUESTS) || sample.all,
   });
   const [left, before] = [known(own, canaries), known(usual, reference)];
   // Each route is one more chance of a false match.
