@@ -70,7 +70,10 @@ export function stallingReloadsSuite(stage: CliStage): void {
       await app.allRun(await app.release({ state: 'two', percent: 5 }));
       expect(starts()).toEqual([1, 1]);
       await app.allRun(await app.release({ state: 'two' }));
-      expect([beans, starts()]).toEqual([[{ state: 'two' }, { state: 'two' }], [2, 2]]);
+      expect([beans, starts()]).toEqual([
+        [{ state: 'two' }, { state: 'two' }],
+        [2, 2],
+      ]);
     });
 
     it('restarts Spring in turn if it has bound a new key of a release that it rejects', async () => {
@@ -81,24 +84,30 @@ export function stallingReloadsSuite(stage: CliStage): void {
         await stage.pass(1000);
         expect((await stage.result(registry.instances(app.name))).map(({ status }) => status)).toContain('UP');
       }
-      expect([beans, starts()]).toEqual([[{ state: 'one' }, { state: 'one' }], [2, 2]]);
+      expect([beans, starts()]).toEqual([
+        [{ state: 'one' }, { state: 'one' }],
+        [2, 2],
+      ]);
     });
 
-    it.each(['tcp', '/health'])('reloads gunicorn in turn, and keeps calls from the replica that loads: %s', async (check) => {
-      const { app, isLoading, listed } = await start(via, 'gunicorn', 2, LOAD_MS, `--check ${check}`);
-      await app.release({ state: 'two' });
-      for (let second = 0; second < 45; second += 1) {
-        await stage.pass(1000);
-        const ids = await listed();
-        expect([ids.length > 0, ids.filter(isLoading)]).toEqual([true, []]);
-      }
-      await app.allRun(2);
-      expect(app.commands.map(({ process }) => process.signals.map(({ signal }) => signal))).toEqual([
-        ['SIGHUP'],
-        ['SIGHUP'],
-      ]);
-      expect((await listed()).sort()).toEqual(['r0', 'r1']);
-    });
+    it.each(['tcp', '/health'])(
+      'reloads gunicorn in turn, and keeps calls from the replica that loads: %s',
+      async (check) => {
+        const { app, isLoading, listed } = await start(via, 'gunicorn', 2, LOAD_MS, `--check ${check}`);
+        await app.release({ state: 'two' });
+        for (let second = 0; second < 45; second += 1) {
+          await stage.pass(1000);
+          const ids = await listed();
+          expect([ids.length > 0, ids.filter(isLoading)]).toEqual([true, []]);
+        }
+        await app.allRun(2);
+        expect(app.commands.map(({ process }) => process.signals.map(({ signal }) => signal))).toEqual([
+          ['SIGHUP'],
+          ['SIGHUP'],
+        ]);
+        expect((await listed()).sort()).toEqual(['r0', 'r1']);
+      },
+    );
 
     it('reloads all replicas of gunicorn at once if its application loads quickly', async () => {
       const { app, listed } = await start(via, 'gunicorn', 4, 500);

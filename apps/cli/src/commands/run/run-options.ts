@@ -89,7 +89,8 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
         : withConfigScope({ service, id, address: place.address, metadata, ...Object.fromEntries(details) }, config),
     check: checkOf(flags, place.address),
     // gunicorn opens its port before its workers load the application, and keeps it open while they are replaced.
-    loadCheck: isCheckedByTcp && runsGunicorn({ command, confirm: asked }) ? checkOf(flags, place.address, true) : undefined,
+    loadCheck:
+      isCheckedByTcp && runsGunicorn({ command, confirm: asked }) ? checkOf(flags, place.address, true) : undefined,
     config,
     metrics: metricsOf(flags, place.address),
     exportsEnv: flags.env === true,

@@ -133,7 +133,8 @@ export class Delivery implements ReleaseTarget {
     }).catch((error: unknown) => {
       // The restart needs a turn, for which the rejection must not wait.
       if (this.#current !== undefined && this.#wouldKeepKeys(this.#current.release)) this.refresh();
-      return error === superseded.reason ? Promise.reject(error as Error) : rethrow(error, release);
+      if (error === superseded.reason) throw error;
+      return rethrow(error, release);
     });
   }
 

@@ -51,7 +51,14 @@ export class ProgramMonitor {
 
   constructor(
     registrar: Registrar | undefined,
-    { check, host, instance, loadCheck, logger, timing }: Pick<RunOptions, 'check' | 'host' | 'instance' | 'loadCheck' | 'logger' | 'timing'>,
+    {
+      check,
+      host,
+      instance,
+      loadCheck,
+      logger,
+      timing,
+    }: Pick<RunOptions, 'check' | 'host' | 'instance' | 'loadCheck' | 'logger' | 'timing'>,
     listener: HealthListener,
   ) {
     this.#listener = listener;

@@ -10,7 +10,10 @@ const POLL_MS = 200;
 const RELOAD_MS_MAX = 30_000;
 
 export interface ProgramParts {
-  readonly options: Pick<RunOptions, 'check' | 'command' | 'host' | 'loadCheck' | 'logger' | 'reload' | 'stopSignal' | 'timing'>;
+  readonly options: Pick<
+    RunOptions,
+    'check' | 'command' | 'host' | 'loadCheck' | 'logger' | 'reload' | 'stopSignal' | 'timing'
+  >;
   readonly monitor: ProgramMonitor | undefined;
   /** A server is meant to keep running, so it fails even by exiting with 0. */
   readonly isServer: boolean;
@@ -199,7 +202,8 @@ export class Program {
     let healthySinceMs: number | undefined;
     for (;;) {
       const askedMs = this.#clock.nowMs();
-      const failure = (await this.failure(signal)) ?? (await failureOf(this.#clock, loadCheck, timing.checkTimeoutMs, signal));
+      const failure =
+        (await this.failure(signal)) ?? (await failureOf(this.#clock, loadCheck, timing.checkTimeoutMs, signal));
       signal.throwIfAborted();
       await this.throwIfFailed(trial);
       if (failure === undefined && healthySinceMs === undefined)

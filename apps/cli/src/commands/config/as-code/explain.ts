@@ -16,7 +16,9 @@ export function defineExplain(parent: Command): void {
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral config explain shop/web name'] }))
     .action(async (scope, name, options) => {
-      const explanation = await withStore(options, (store) => store.explainKey({ ...checkProfiledScope(scope, options.profiles ?? []), key: name }));
+      const explanation = await withStore(options, (store) =>
+        store.explainKey({ ...checkProfiledScope(scope, options.profiles ?? []), key: name }),
+      );
       const { caveats, overrides, setBy } = explanation;
       await show(options, explanation, () =>
         [
