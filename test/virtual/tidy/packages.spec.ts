@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
@@ -170,4 +171,11 @@ it('libs/README.md says of each library whom it is for', () => {
   );
   const libraries = packages.map(([, { home }]) => home).filter((home) => home.startsWith('libs/'));
   expect(listed.sort()).toEqual(libraries.sort());
+});
+
+it('the check of the system, with which `npm start` begins, finds its function in the build', () => {
+  const { status, stderr } = spawnSync(process.execPath, [inRoot('config/release/check-system.js')], {
+    encoding: 'utf8',
+  });
+  expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
 });

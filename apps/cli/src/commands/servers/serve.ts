@@ -25,9 +25,10 @@ export const serve: DefineCommand = (command) =>
 
 /**
  * A member makes new files durable by syncing their directory, which Windows does not allow.
+ * `config/release/check-system.js` calls this function too.
  * @throws CommandFailedError on native Windows
  */
-function requireSupportedSystem(): void {
+export function requireSupportedSystem(): void {
   if (process.platform !== 'win32') return;
   throw new CommandFailedError(
     'the server does not run on native Windows; use WSL 2 or the container image (see docs/guide/install.md#supported-systems)',
