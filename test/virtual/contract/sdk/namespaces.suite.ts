@@ -16,7 +16,7 @@ describe.each(['urls', 'session'] as const)('a caller with %s', (way) => {
     await stage.sleep(1000);
     const pool = cart.pool('shop-prices');
     await stage.wait(pool.ready());
-    expect(() => pool.pick()).toThrow('1 of another namespace');
+    expect(() => pool.pick()).toThrow('1 outside the namespace shop');
 
     await stage.wait(staging.api.config.remove(scope));
     await stage.sleep(6000);
