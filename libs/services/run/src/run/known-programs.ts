@@ -32,7 +32,7 @@ export function stopSignalsOf(
   return ['SIGTERM', 'SIGINT', ...ofImage, ...(isCatchable ? [stopSignal] : [])];
 }
 
-/** It often runs behind another command, such as `python -m` or `poetry run`. */
+/** Searches the whole command, because gunicorn often runs behind another one, such as `python -m` or `poetry run`. */
 export const runsGunicorn = ({ command = [], confirm }: Pick<RunOptions, 'command' | 'confirm'>): boolean =>
   confirm?.kind === 'gunicorn' || /(?:^|[\s/])gunicorn(?:\s|$)/.test(command.join(' '));
 

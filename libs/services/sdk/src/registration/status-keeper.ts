@@ -10,7 +10,7 @@ export interface StatusKeeperParts<Status> {
   readonly signal: AbortSignal;
   /** The pause after a failed write. Default: 1 s. */
   readonly pauseMs?: number;
-  /** It is called at once for each status, and must keep its writes in that order. `outdated` aborts when a newer status is set. */
+  /** The keeper calls `write` at once for each status, so `write` must keep that order. `outdated` aborts when a newer status is set. */
   readonly write: (status: Status, outdated: AbortSignal) => Promise<void>;
   readonly onFailure?: (error: unknown) => void;
 }
