@@ -57,7 +57,7 @@ function templateFlags(template: string, output = 'out'): string {
   return `--template ${file('tpl')}:${file(output)}`;
 }
 
-const store = (): ConfigStore => new ConfigStore(stage.client);
+const store = (): ConfigStore => new ConfigStore(stage.client, { keys: stage.keys });
 
 async function release(values: Record<string, string | number>, options: PublishDocumentOptions = {}): Promise<number> {
   await stage.result(publish(stage.client, scope, values, { keys: stage.keys, ...options }));
@@ -123,19 +123,58 @@ it.each(VIAS)(
   },
 );
 
-it.each(VIAS)('corral run through the %s does not restart a drained instance until it is enabled', async (via) => {
-  await release({ state: 'one', ...SECRET });
-  const flags = `--config ${scope} --env --drain 1000`;
-  const [a, b] = [serve(via, 'a', flags), serve(via, 'b', flags)];
-  await registered('a UP', 'b UP');
-  await allRun(1, 1);
-  stage.start(via, `service drain ${name} a`);
-  await registered('a DRAINING', 'b UP');
-  await release({ state: 'two', ...SECRET });
-  await stage.pass(60_000);
-  expect([a.processes.length, b.processes.length, await statuses()]).toEqual([1, 2, ['a DRAINING', 'b UP']]);
-  stage.start(via, `service enable ${name} a`);
-  await allRun(2, 2);
+describe.each(VIAS)('corral run through the %s, while an instance is drained,', (via) => {
+  /** Starts the replicas on release 2, drains `a`, and returns a function that counts the starts of each. */
+  async function drainedAmong(...ids: (keyof typeof PORTS)[]) {
+    await release({ state: 'one', ...SECRET });
+    await release({ state: 'two', ...SECRET });
+    const replicas = ids.map((id) => serve(via, id, `--config ${scope} --env --drain 1000`));
+    await registered(...ids.map((id) => `${id} UP`));
+    await allRun(...ids.map(() => 2));
+    stage.start(via, `service drain ${name} a`);
+    await registered('a DRAINING', ...ids.slice(1).map((id) => `${id} UP`));
+    return async () => {
+      await stage.pass(60_000);
+      return replicas.map(({ processes }) => processes.length);
+    };
+  }
+
+  it('restarts the others, and that one when it is enabled', async () => {
+    const starts = await drainedAmong('a', 'b', 'c');
+    await release({ state: 'three', ...SECRET });
+    expect([await starts(), await statuses()]).toEqual([
+      [1, 2, 2],
+      ['a DRAINING', 'b UP', 'c UP'],
+    ]);
+    stage.start(via, `service enable ${name} a`);
+    await allRun(3, 3, 3);
+  });
+
+  it('does not restart the last one that serves', async () => {
+    const starts = await drainedAmong('a', 'b');
+    await release({ state: 'three', ...SECRET });
+    expect(await starts()).toEqual([1, 1]);
+    stage.start(via, `service enable ${name} a`);
+    await allRun(3, 3);
+  });
+
+  it.each([
+    ['a rollback', () => store().rollback(scope, 1, { author: 'ann' })],
+    [
+      'an emergency',
+      () =>
+        store().publish({
+          scope,
+          changes: [],
+          emergency: 'the password is revoked',
+          edits: [{ name: 'state', text: 'three' }],
+        }),
+    ],
+  ])('restarts the last one that serves for %s', async (_, repair) => {
+    const starts = await drainedAmong('a', 'b');
+    await stage.result<unknown>(repair());
+    expect(await starts()).toEqual([1, 2]);
+  });
 });
 
 describe.each(VIAS)('corral run through the %s', (via) => {

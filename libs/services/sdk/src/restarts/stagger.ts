@@ -82,16 +82,38 @@ export class Stagger {
     return serving === undefined || (serving.length === 1 && serving[0] === this.#id);
   }
 
-  /** Resolves when it is this replica's turn to restart, and it is not drained. */
+  /** Resolves when it is this replica's turn to restart, and no drain stands in the way. */
   async takeTurnUnlessDrained(restart: Restart, signal: AbortSignal): Promise<EndTurn> {
+    const obstacle = (): Promise<string | undefined> => this.#drainInTheWay(restart, signal);
     for (;;) {
       const endTurn = await this.takeTurn(restart, signal);
-      if (!(await this.isDrained(signal)) && !signal.aborted) return endTurn;
+      const reason = await obstacle();
+      if (reason === undefined && !signal.aborted) return endTurn;
       await endTurn();
       signal.throwIfAborted();
-      this.#options.logger('warn', 'put off the restart, because it would end the drain; enable the instance', {});
-      while (await this.isDrained(signal)) await this.#options.host.clock.sleep(DRAINED_MS, signal);
+      this.#options.logger('warn', `put off the restart, because ${reason}`, {});
+      while ((await obstacle()) !== undefined) await this.#options.host.clock.sleep(DRAINED_MS, signal);
     }
+  }
+
+  /** A replica that is down is no reason to wait, because the release may be what repairs it. */
+  async #drainInTheWay(restart: Restart, signal: AbortSignal): Promise<string | undefined> {
+    if (await this.isDrained(signal)) return 'it would end the drain; enable the instance';
+    const states = (await this.#instances(signal).catch(() => [])).map((each) => ({ id: each.id, ...servingOf(each) }));
+    const serving = states.filter((each) => each.isServing);
+    const drained = states.find((each) => !each.isServing && ['disabled', 'drained'].includes(each.cause));
+    if (drained === undefined || serving.length !== 1 || serving[0]!.id !== this.#id) return undefined;
+    return (await this.#isRepair(restart, signal))
+      ? undefined
+      : `no other replica would serve meanwhile; enable or stop ${drained.id}`;
+  }
+
+  /** Whether the restart undoes harm, as it does for a rollback, an emergency, or a list of instances that is outdated. */
+  async #isRepair({ from, to }: Restart, signal: AbortSignal): Promise<boolean> {
+    const { api, config } = this.#options;
+    if (config === undefined || (to.release <= from.release && to.defaultsRelease <= from.defaultsRelease)) return true;
+    const record = await api.config.release(changedIn(config, { from, to }), { signal }).catch(() => undefined);
+    return (record?.rollbackOf ?? record?.emergency) !== undefined;
   }
 
   /** Resolves when this replica may restart. */
@@ -180,12 +202,7 @@ export class Stagger {
   async #lagging({ from, to }: Restart, signal: AbortSignal): Promise<string[]> {
     const { api, config } = this.#options;
     if (config === undefined || isSame(from, to)) return [];
-    const { defaultsRelease, release } = to;
-    const changed =
-      release === from.release
-        ? { namespace: config.namespace, release: defaultsRelease }
-        : { namespace: config.namespace, application: config.application, release };
-    return (await api.config.acknowledgement(changed, { signal })).lagging.toSorted();
+    return (await api.config.acknowledgement(changedIn(config, { from, to }), { signal })).lagging.toSorted();
   }
 
   /** The sorted ids of the replicas, with this one. */
@@ -229,6 +246,15 @@ export class Stagger {
     }
   }
 }
+
+/** The release that causes a restart, which is the application's own or that of its namespace's defaults. */
+const changedIn = (
+  { application, namespace }: NonNullable<StaggerOptions['config']>,
+  { from, to }: Restart,
+): { namespace: string; application?: string; release: number } =>
+  to.release === from.release
+    ? { namespace, release: to.defaultsRelease }
+    : { namespace, application, release: to.release };
 
 /** A lease can end before its first renewal, if its platform stops in between. */
 const hasLeaseEnded = (error: unknown): boolean => isProblem(error, 'fenced', 'not-found');
