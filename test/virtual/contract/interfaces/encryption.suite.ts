@@ -21,9 +21,13 @@ export function encryptionSuite(stage: InterfaceStage): void {
     writeFileSync(policy, 'requireApproval: true');
     await stage.corral(['config', 'policy', 'proposed', policy], stage.as('root'));
     const line = ['config', 'import', 'spring', folder, '--namespace', 'proposed'];
-    expect((await stage.corral(line, stage.as('ada'))).stdout).toMatch(
-      /awaits approval.*\n.*web .*must be encrypted first/,
-    );
+    expect(await stage.corral(line, stage.as('ada'))).toMatchObject({
+      stdout: expect.stringMatching(/awaits approval.*\n.*web .*must be encrypted first/),
+      code: 1,
+    });
+    writeFileSync(join(folder, 'application.yml'), 'color: red');
+    const { code, stdout } = await stage.corral(line, stage.as('ada'));
+    expect([code, stdout.match(/awaits approval|failed/g)]).toEqual([4, ['awaits approval', 'awaits approval']]);
   });
 
   describe.each(['ensemble', 'platform'])('secrets on the %s', (way) => {

@@ -4,7 +4,7 @@ import type { DesiredScope, ReleasePlan } from '@corral/live-config';
 import { describeScope, documentId } from '@corral/live-config/internal';
 import { inBatches } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
-import { CommandFailedError, Exit } from '../../command.js';
+import { CommandFailedError, Exit, ExitCode } from '../../command.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { Progress } from '../../output/progress.js';
@@ -44,7 +44,10 @@ interface ImportResult {
   readonly scope: string;
   readonly documents: readonly string[];
   readonly result: string;
+  /** Whether the application lacks what the import has for it. */
   readonly isFailed: boolean;
+  /** Whether an approval is all that is missing. */
+  readonly isProposed?: true;
 }
 
 interface Plan {
@@ -189,6 +192,7 @@ function judge(
 
 function failed(row: ImportResult, error: unknown): ImportResult {
   if (!isRejection(error)) throw error;
+  if (error.kind === 'approval-required') return { ...row, result: error.message, isFailed: true, isProposed: true };
   return { ...row, result: `failed: ${error.message}`, isFailed: true };
 }
 
@@ -216,7 +220,7 @@ function changedOf(
 
 /**
  * Prints the table of releases, and then the warnings, because the table alone would suggest that everything was imported.
- * @throws Exit if a release failed
+ * @throws Exit if a release failed, or awaits approval
  */
 export async function showImport(
   options: Parameters<typeof show>[0],
@@ -230,7 +234,9 @@ export async function showImport(
     ]),
   );
   printNotes(warnings);
-  if (results.some(({ isFailed }) => isFailed)) throw new Exit();
+  const missing = results.filter(({ isFailed }) => isFailed);
+  if (missing.length > 0)
+    throw new Exit(missing.every(({ isProposed }) => isProposed) ? ExitCode.awaitsApproval : ExitCode.failure);
 }
 
 export function printNotes(lines: readonly string[] = []): void {

@@ -32,6 +32,7 @@ import { notes } from '../../command-line/command-table.js';
 import { listed } from '../../command-line/parsers.js';
 import { CommandFailedError } from '../../command.js';
 import { withoutControls } from '../../output/coloured-diff.js';
+import { APPLY_EXIT_CODES } from './as-code/plan-and-apply.js';
 import { importAll, importCommand, type ImportedScope, printNotes, refuseSkipping, showImport } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
 import { StoredScopes } from './stored-scopes.js';
@@ -49,7 +50,10 @@ export function defineConsulImport(group: Command): void {
     .addOption(
       new Option('--format <format>', 'the format that Spring reads; inferred by default').choices(CONSUL_FORMATS),
     )
-    .addHelpText('after', notes({ examples: ['corral config import consul keys.json --dry-run'] }))
+    .addHelpText(
+      'after',
+      notes({ examples: ['corral config import consul keys.json --dry-run'], exitCodes: APPLY_EXIT_CODES }),
+    )
     .action(async (path, options) => {
       const { prefix, selected, skipped } = selectKeys(readExports(readFiles(path)), options);
       const remedy = 'omit --namespace and --prefix to import every key';

@@ -18,6 +18,7 @@ import { listed } from '../../command-line/parsers.js';
 import { CommandFailedError } from '../../command.js';
 import { readFolder } from './as-code/read-folder.js';
 import { reapplyOption } from './document-options.js';
+import { APPLY_EXIT_CODES } from './as-code/plan-and-apply.js';
 import { importAll, importCommand, type ImportedScope, printNotes, refuseSkipping, showImport } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
 import { defineConsulImport } from './import-consul.js';
@@ -81,7 +82,10 @@ export function defineImport(parent: Command): void {
       .requiredOption('--namespace <name>', 'target namespace')
       .addHelpText(
         'after',
-        notes({ examples: [`corral config import ${name} from-${name} --namespace shop --dry-run`] }),
+        notes({
+          examples: [`corral config import ${name} from-${name} --namespace shop --dry-run`],
+          exitCodes: APPLY_EXIT_CODES,
+        }),
       );
     for (const option of ownOptions()) command.addOption(option);
     if (read !== undefined) command.addOption(reapplyOption());
