@@ -105,7 +105,11 @@ export class RolloutActiveError extends ConflictError {
     current: number,
     readonly rolloutRelease: number,
   ) {
-    super(current, [], `; release ${rolloutRelease} is being rolled out: promote or abort it first`);
+    super(
+      current,
+      [],
+      `; release ${rolloutRelease} is being rolled out: promote or abort it first, or release an emergency`,
+    );
   }
 }
 
