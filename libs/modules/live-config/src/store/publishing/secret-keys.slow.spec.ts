@@ -222,6 +222,8 @@ describe('a value without a mark', () => {
     ['STORAGE', 'AccountName=shop;AccountKey=one;EndpointSuffix=example'],
     ['BUS', 'SharedAccessKeyName=send;SharedAccessKey=two'],
     ['POSTMARK_KEY', '3f2b8c1e-7a4d-4e9b-b5c6-0d1e2f3a4b5c'],
+    ['COOKIE_KEY', 'keyboard-cat'],
+    ['MAPS', `AIza${'De-mo_1'.repeat(5)}`],
     ['REDIS_AUTH', 'sesame'],
     ['NEO4J_AUTH', 'neo4j/sesame'],
     ['PARTNER_AUTH', 'shop:sesame'],
