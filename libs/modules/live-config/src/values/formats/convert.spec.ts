@@ -22,10 +22,22 @@ describe('a .env file', () => {
     });
   });
 
-  it('is read as dotenv reads it, with its references, backslashes and stray lines', async () => {
+  it('is read as dotenv reads it, with its placeholders, backslashes and stray lines', async () => {
     const text =
-      'set -a\nAPP=Shop\nFROM="${APP}"\nHASH=$2y$10$x\nJSON="{\\"b\\": 1}"\nDIR=C:\\dir\\\nA="a"b\nB: c\nC= # none\nD=`e`\n';
+      'set -a\nAPP=Shop\nHI="${name}"\nFROM=\'${APP}\'\nKEY=${KEY}\nHASH=$2y$10$x\nJSON="{\\"b\\": 1}"\nDIR=C:\\dir\\\nA="a"b\nB: c\nC= # none\nD=`e`\n';
     expect(await valuesOf('env', text)).toEqual(parse(text));
+  });
+
+  it('resolves the references to its own variables, as dotenv-expand does', async () => {
+    const text =
+      'HOST=db\nDB_PASS=s3cret\nURL="pg://app:${DB_PASS}@$HOST:${PORT:-5432}"\nLOGIN=app/${DB_PASS}\nHELP=\\${HOST}';
+    expect(await valuesOf('env', text)).toEqual({
+      HOST: 'db',
+      DB_PASS: 's3cret',
+      URL: 'pg://app:s3cret@db:5432',
+      LOGIN: '{encrypt}app/s3cret',
+      HELP: '${HOST}',
+    });
   });
 
   it.each([
@@ -42,6 +54,7 @@ describe('a .env file', () => {
     ['KEY=-----BEGIN KEY-----\nabc\n', 'KEY: dotenv would cut the value at the end of this line'],
     ['PASSWORD=ab#cd\n', 'main:1:12: PASSWORD: dotenv would cut the value at "#"'],
     ['COLOR=#fff\n', 'COLOR: dotenv would cut the value at "#"'],
+    ['URL=pg://${HOST}\nHOST=db\n', 'URL: it refers to a variable that no earlier line sets'],
     ['# corral-dialect: bash', 'must be shell, node or python'],
     ['# corral-dialect: shell\nA=$HOME', 'A: it refers to a variable that no earlier line sets'],
     ['# corral-dialect: shell\nA="$(id)"', 'A: a shell would not read this as text'],

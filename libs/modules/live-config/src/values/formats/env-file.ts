@@ -1,4 +1,4 @@
-/** Reads `.env` files, which have no specification. They are read as the dotenv package reads them, unless they name a dialect. */
+/** Reads `.env` files, which have no specification. They are read as dotenv and dotenv-expand read them, unless they name a dialect. */
 import { ENCRYPT_MARK, UNENCRYPTED_MARK } from '../encryption/encrypted-document.js';
 import { isEncrypted } from '../encryption/encrypted-value.js';
 import { looksSecret } from '../encryption/secret-names.js';
@@ -105,6 +105,7 @@ const NAME = /[^\S\n]*(?:export[ \t]+)?([\w.-]+)([ \t]*=[ \t]*)/uy;
 /** One assignment as dotenv finds it, with its value as it is written. */
 const DOTENV =
   /[^\S\n]*(?:export\s+)?([\w.-]+)(?:[ \t]*=|:[ \t])([ \t]*(["'`])(?:\\\3|(?!\3)[^])*\3(?=[ \t]*(?:#.*)?(?:\n|$))|[^#\n]*)/uy;
+const REFERENCE = /\\?\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?::-([^${}]*))?\})/gu;
 const REST_OF_LINE = /[^\n]*\n?/uy;
 /** A value that goes on in the next line, of which dotenv keeps only the first. */
 const UNFINISHED = /^(["'`])(?!.*\1)|^-----BEGIN [^-]*-----$|^[{[]$|\s\\$/u;
@@ -115,27 +116,47 @@ export async function parseEnv(text: string, document: string): Promise<Record<s
   const { parse } = await import('dotenv');
   const values = new Map<string, string>();
   const cursor = new Cursor(text, document, values);
-  let dialect = 'node';
+  const names = new Set(Object.keys(parse(text)));
+  let dialect: string | undefined;
+  const set = (name: string, value: string): void => {
+    const isMarked = [ENCRYPT_MARK, UNENCRYPTED_MARK].some((mark) => value.startsWith(mark));
+    // A password must not become plain text by being quoted in a value that has a harmless name.
+    const needsMark = cursor.expandedSecrets.splice(0).length > 0 && !isMarked && !looksSecret(name, value);
+    values.set(name, needsMark ? ENCRYPT_MARK + value : value);
+  };
   while (cursor.at < text.length) {
     cursor.name = undefined;
     dialect = cursor.take(DIALECT)?.[1] ?? dialect;
-    if (!DIALECTS.includes(dialect)) cursor.fail('the dialect must be shell, node or python');
+    if (!DIALECTS.includes(dialect ?? 'node')) cursor.fail('the dialect must be shell, node or python');
     if (cursor.take(BLANK)) continue;
-    if (dialect === 'node') {
-      readAsDotenv(cursor, (name, raw) => values.set(name, parse(`V=${raw}`)['V'] ?? ''));
+    if (dialect === undefined || dialect === 'node') {
+      readAsDotenv(cursor, (name, raw) => {
+        const value = parse(`V=${raw}`)['V'] ?? '';
+        const isLiteral = dialect === 'node' || raw.trimStart().startsWith("'");
+        set(name, isLiteral ? value : expandOwnReferences(value, names, cursor));
+      });
       continue;
     }
     const [, name = '', equals = ''] = cursor.take(NAME) ?? cursor.fail('expected NAME=value');
     cursor.name = name;
-    values.set(name, dialect === 'shell' ? shellValue(cursor, equals) : pythonValue(readRaw(cursor), cursor));
-    const value = values.get(name)!;
-    const isMarked = [ENCRYPT_MARK, UNENCRYPTED_MARK].some((mark) => value.startsWith(mark));
-    // A password must not become plain text by being quoted in a value that has a harmless name.
-    if (cursor.expandedSecrets.splice(0).length > 0 && !isMarked && !looksSecret(name, value))
-      values.set(name, ENCRYPT_MARK + value);
+    set(name, dialect === 'shell' ? shellValue(cursor, equals) : pythonValue(readRaw(cursor), cursor));
     if (!cursor.take(BLANK)) cursor.fail('unexpected text after the closing quote');
   }
   return Object.fromEntries(values);
+}
+
+/**
+ * Resolves the references that have a default, or that name another variable of the file, because an application expands only its file and
+ * never its environment. Any other dollar sign stays text, because it may belong to a password or a template.
+ */
+function expandOwnReferences(text: string, names: ReadonlySet<string>, cursor: Cursor): string {
+  return text.replaceAll(REFERENCE, (all, bare?: string, braced?: string, byDefault?: string) => {
+    const name = (bare ?? braced)!;
+    const isOwn = names.has(name) && (name !== cursor.name || cursor.values.has(name));
+    if (!isOwn && byDefault === undefined) return all;
+    if (all.startsWith('\\')) return all.slice(1);
+    return cursor.expand(name, (value) => (isOwn && value !== '' ? value : (byDefault ?? '')));
+  });
 }
 
 /** Reads one line. dotenv ignores a line that it does not understand, and so does this. Only a value that it would cut is refused. */
