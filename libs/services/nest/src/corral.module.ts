@@ -43,7 +43,8 @@ import { JobMethods } from './jobs/job-methods.js';
 import { FirstToStopModule, GracefulShutdown } from './lifecycle/graceful-shutdown.js';
 import { ProcessHealth } from './lifecycle/process-health.js';
 import { SettledStart } from './lifecycle/settled-start.js';
-import { GuestWorkers } from './microservices/guest-consumers.js';
+import { ConsumerGate } from './microservices/consumer-gate.js';
+import { QueueLibraries } from './microservices/queue-libraries.js';
 import { SlowStart } from './lifecycle/slow-start.js';
 import { NameCollisions } from './names/name-collisions.js';
 import { ServiceRegistrar } from './registration/service-registrar.js';
@@ -62,13 +63,14 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     ...providers,
     ...connectionProviders,
     ConfigExplorer,
+    ConsumerGate,
     CorralHealthIndicator,
     CorralReadinessIndicator,
     GracefulShutdown,
-    GuestWorkers,
     NameCollisions,
     JobMethods,
     KeyDeclarer,
+    QueueLibraries,
     ServiceHttp,
     SettledStart,
     ShardWorkers,

@@ -2,9 +2,8 @@
 import type { StartReads } from '@corral/sdk/internal';
 import type { DiscoveryService } from '@nestjs/core';
 import { isObservable, Observable } from 'rxjs';
+import { wrapProcessors } from '../microservices/queue-libraries.js';
 import type { MessageHandler, Server } from '../microservices/types.js';
-
-type Processor = (...args: unknown[]) => unknown;
 
 /** This function must be called before the handlers are added. */
 export function exemptMessageHandlers(server: Server, reads: StartReads): void {
@@ -23,12 +22,13 @@ export function exemptMessageHandlers(server: Server, reads: StartReads): void {
   };
 }
 
-/** `@nestjs/bullmq` passes each processor to a provider that may wrap it, in its `onModuleInit`. */
+/** The wrapper is a proxy, because BullMQ passes an `AbortSignal` only to a processor that declares three parameters. */
 export function exemptQueueWorkers(discovery: DiscoveryService, reads: StartReads): void {
-  for (const { instance, token } of discovery.getProviders()) {
-    if (typeof token !== 'function' || token.name !== 'ProcessorDecoratorService') continue;
-    const service = instance as { decorate(processor: Processor): Processor };
-    const decorate = service.decorate.bind(service);
-    service.decorate = (processor) => decorate((...args) => reads.unnoted(() => processor(...args)));
-  }
+  wrapProcessors(
+    discovery,
+    (processor) =>
+      new Proxy(processor, {
+        apply: (target, self, args): unknown => reads.unnoted((): unknown => Reflect.apply(target, self, args)),
+      }),
+  );
 }

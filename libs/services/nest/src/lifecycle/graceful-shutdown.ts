@@ -17,12 +17,14 @@ import {
   type OnApplicationShutdown,
   type OnModuleDestroy,
 } from '@nestjs/common';
-import { DiscoveryService, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
+import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Server as HttpServer } from 'node:http';
 import { constants } from 'node:os';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import { OPTIONS_IN_FORCE } from '../corral-options.js';
-import { prepareStop, processorStops, queueWorkerStops, type StopConsuming } from '../microservices/stop-consuming.js';
+import { ConsumerGate } from '../microservices/consumer-gate.js';
+import { QueueLibraries } from '../microservices/queue-libraries.js';
+import { prepareStop, type StopConsuming } from '../microservices/stop-consuming.js';
 import { hasHiddenTransport, onTransportServer, protocolOf } from '../microservices/transport-servers.js';
 import type { Server } from '../microservices/types.js';
 import { log } from '../nest-logging.js';
@@ -64,7 +66,8 @@ export class GracefulShutdown {
   #drained: Promise<void> | undefined;
 
   @Inject(HttpAdapterHost) private readonly http!: HttpAdapterHost;
-  @Inject(DiscoveryService) private readonly discovery!: DiscoveryService;
+  @Inject(QueueLibraries) private readonly queues!: QueueLibraries;
+  @Inject(ConsumerGate) private readonly gate!: ConsumerGate;
   @Inject(ExclusiveJobs) private readonly jobs!: ExclusiveJobs;
   @Inject(Connection) private readonly connection!: Connection;
   @Inject(ProcessHealth) private readonly health!: ProcessHealth;
@@ -159,8 +162,12 @@ export class GracefulShutdown {
   #attach(server: Server): void {
     this.#hasTransport = true;
     trackMessages(server, this.activity.attachMessages(protocolOf(server) !== undefined), this.health);
+    if (protocolOf(server) === undefined) {
+      const addHandler = server.addHandler.bind(server);
+      server.addHandler = (pattern: unknown, handler, ...rest) => addHandler(pattern, this.gate.hold(handler), ...rest);
+    }
     let close = server.close.bind(server) as () => unknown;
-    const stop = prepareStop(server);
+    const stop = prepareStop(server, this.gate);
     if (stop !== undefined) this.#brokerStops.push(stop);
     else if (protocolOf(server) === undefined) {
       const closeNow = close;
@@ -186,8 +193,7 @@ export class GracefulShutdown {
     const endsAtMs = clock.nowMs() + (this.options.shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS_DEFAULT);
     // The stops count as work in progress, so the shutdown waits for them, and then for the handlers that have begun meanwhile.
     const messages = activity.attachMessages(false);
-    for (const stop of [...this.#brokerStops, ...queueWorkerStops(this.discovery), ...processorStops(this.discovery)])
-      void messages.during(() => stopLogged(stop));
+    for (const stop of [...this.#brokerStops, ...this.queues.stops()]) void messages.during(() => stopLogged(stop));
     const work = {
       activity,
       jobs,

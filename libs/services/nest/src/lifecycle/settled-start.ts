@@ -8,8 +8,9 @@ import { Inject, Injectable, type OnModuleDestroy, type OnModuleInit } from '@ne
 import { DiscoveryService, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import { ConfigExplorer } from '../config/config-explorer.js';
 import { ServiceHttp } from '../http/service-http.js';
+import { ConsumerGate } from '../microservices/consumer-gate.js';
 import { idleIfGuest } from '../microservices/guest-consumers.js';
-import { queueWorkerStops } from '../microservices/stop-consuming.js';
+import { QueueLibraries } from '../microservices/queue-libraries.js';
 import { afterListen, hasControllerMethod, onTransportServer } from '../microservices/transport-servers.js';
 import { log } from '../nest-logging.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
@@ -38,6 +39,8 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
   @Inject(GracefulShutdown) private readonly shutdown!: GracefulShutdown;
   @Inject(ConfigExplorer) private readonly explorer!: ConfigExplorer;
   @Inject(ServiceHttp) private readonly calls!: ServiceHttp;
+  @Inject(ConsumerGate) private readonly gate!: ConsumerGate;
+  @Inject(QueueLibraries) private readonly queues!: QueueLibraries;
 
   constructor(@Inject(ModulesContainer) private readonly modules: ModulesContainer) {
     onTransportServer(modules, (server) => {
@@ -63,6 +66,7 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
     this.#cancelTimer?.();
     this.shutdown.onStarted(() => {
       this.#hooks = 'ended';
+      this.gate.open();
       this.#restartTimer();
     });
   }
@@ -75,7 +79,7 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
   #restartTimer(): void {
     this.#cancelTimer?.();
     if (this.#isClosed || this.#hooks === 'running' || this.#connecting.size > 0) return;
-    if (!this.#hasTransport && queueWorkerStops(this.discovery).length === 0) return;
+    if (!this.#hasTransport && !this.queues.hasWorkers) return;
     if (this.http.httpAdapter == null) return this.#settle();
     const quietMs = hasControllerMethod(this.modules, 'path') ? QUIET_WITH_ROUTES_MS : QUIET_MS;
     this.#cancelTimer = this.connection.clock.background.after(quietMs, () => this.#settle());
@@ -91,6 +95,7 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
     this.explorer.onModuleInit();
     (this.calls as Partial<ServiceHttp>).onModuleInit?.();
     this.health.serving();
+    this.gate.open();
     if (hasRolesOrJobs(this.discovery))
       log('warn', 'roles and jobs wait for the hooks of the application', {
         remedy: 'call app.init() or app.listen()',

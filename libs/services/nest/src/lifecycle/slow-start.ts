@@ -13,7 +13,7 @@ import { StartGuard } from './start-guard.js';
 const HOOK = 'onApplicationBootstrap';
 const WARN_AFTER_MS = 10_000;
 /** A hook that loads a large cache looks the same as one that hangs, so the default is long. */
-const WAIT_MS_DEFAULT = 300_000;
+export const START_WAIT_MS_DEFAULT = 300_000;
 const REMEDY = 'a hook must not await a role or a scheduled job; if it is only slow, raise startWaitMsMax';
 
 export function hasRolesOrJobs(discovery: DiscoveryService): boolean {
@@ -70,7 +70,7 @@ export class SlowStart implements OnModuleInit, OnModuleDestroy {
   /** @throws ConfigUsageError if the hook outlasts the limit */
   async #limit(hook: string, ended: Promise<unknown>): Promise<void> {
     const { clock } = this.connection;
-    const { startWaitMsMax = WAIT_MS_DEFAULT } = this.options;
+    const { startWaitMsMax = START_WAIT_MS_DEFAULT } = this.options;
     const { signal } = this.#closed;
     const cancelWarning = clock.background.after(WARN_AFTER_MS, () =>
       log('warn', 'roles and jobs wait for a hook', { hook, remedy: REMEDY }),

@@ -3,18 +3,11 @@
  * guest that consumed would take the team's messages. The address cannot show whose broker it is, because a tunnel also ends on loopback.
  */
 import { mayConsume } from '@corral/sdk/internal';
-import { Inject, Injectable } from '@nestjs/common';
-import { ModulesContainer } from '@nestjs/core';
 import { log } from '../nest-logging.js';
 import { protocolOf } from './transport-servers.js';
 import type { Server } from './types.js';
 
-interface BullModule {
-  readonly name: string;
-  readonly _workerClass?: { readonly prototype: { run(): Promise<void> } };
-}
-
-function logIdle(transport: string): void {
+export function logIdle(transport: string): void {
   const remedy = 'give this process a broker of its own, and set CORRAL_GUEST=consumer';
   log('warn', 'a guest takes no messages from a broker', { transport, remedy });
 }
@@ -26,16 +19,4 @@ export function idleIfGuest(server: Server): void {
     logIdle(server.constructor.name);
     return callback();
   };
-}
-
-/** A worker of `@nestjs/bullmq` begins to run in its constructor, so its class must change before the queues are created. */
-@Injectable()
-export class GuestWorkers {
-  constructor(@Inject(ModulesContainer) modules: ModulesContainer) {
-    if (mayConsume()) return;
-    for (const { metatype } of modules.values()) {
-      const { _workerClass: worker, name } = metatype as BullModule;
-      if (name === 'BullModule' && worker !== undefined) worker.prototype.run = async () => logIdle('BullMQ');
-    }
-  }
 }

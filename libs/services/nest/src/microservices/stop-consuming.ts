@@ -2,7 +2,7 @@
  * A broker does not know of a drain, and NestJS closes its connection while handlers still run. These functions stop only the deliveries, so
  * that the handlers can still acknowledge and reply. Corral depends on no broker's client, so the types below name what is used of each.
  */
-import type { DiscoveryService } from '@nestjs/core';
+import type { ConsumerGate } from './consumer-gate.js';
 import { byClassName } from './transport-servers.js';
 import type { Server } from './types.js';
 
@@ -12,6 +12,7 @@ export type StopConsuming = () => Promise<unknown>;
 interface AmqpChannel {
   consume(...args: unknown[]): Promise<{ readonly consumerTag: string }>;
   cancel(consumerTag: string): Promise<unknown>;
+  once(event: 'close', listener: () => void): unknown;
 }
 
 interface RedisClient {
@@ -34,14 +35,9 @@ interface MqttClient {
   on(event: 'message', listener: MqttListener): void;
 }
 
-interface BullQueue {
-  readonly opts?: { readonly processors?: unknown };
-  onApplicationShutdown?(this: object): Promise<void>;
-}
-
 /** The fields of Nest's servers. A client is absent until its server listens. */
 interface Internals {
-  setupChannel(channel: AmqpChannel, ...rest: unknown[]): Promise<void>;
+  setupChannel(channel: AmqpChannel, onListening: () => void): Promise<void>;
   readonly consumer?: { stop(): Promise<void> } | null;
   readonly subscriptions?: readonly { drain(): Promise<void> }[];
   readonly subClient?: RedisClient;
@@ -50,27 +46,44 @@ interface Internals {
   getRequestPattern(pattern: string): string;
 }
 
-/** NestJS 11 forgets the tag of its consumer, and every version consumes again after a reconnect. */
-function rabbitMq(server: Internals): StopConsuming {
+/**
+ * NestJS 11 forgets the tag of its consumer, and every version consumes again after a reconnect. By default, RabbitMQ forgets a message when
+ * it delivers it, so the consumer itself waits at the gate: a start that fails then leaves the queue as it was.
+ */
+function rabbitMq(server: Internals, gate: ConsumerGate): StopConsuming {
   const setupChannel = server.setupChannel.bind(server);
   const watched = new WeakSet<AmqpChannel>();
   let cancel: StopConsuming | undefined;
   let isStopped = false;
-  server.setupChannel = async (channel, ...rest) => {
+  server.setupChannel = async (channel, onListening) => {
     if (isStopped) return;
+    let isListening = false;
+    const tellListening = (): void => {
+      if (!isListening) onListening();
+      isListening = true;
+    };
     if (!watched.has(channel)) {
       watched.add(channel);
       const consume = channel.consume.bind(channel);
-      // The first consumer is the transport's. A handler may add its own on the same channel.
-      channel.consume = (...args) => {
-        channel.consume = consume;
-        watched.delete(channel);
+      let isClosed = false;
+      channel.once('close', () => (isClosed = true));
+      const begin: typeof consume = async (...args) => {
+        // NestJS 11 does not await the consumer, so a rejection would end the process. After a reconnect, it consumes on a new channel.
+        if (isStopped || isClosed) return { consumerTag: '' };
         const consuming = consume(...args);
         cancel = async () => channel.cancel((await consuming).consumerTag);
         return consuming;
       };
+      // The first consumer is the transport's. A handler may add its own on the same channel.
+      channel.consume = (...args) => {
+        channel.consume = consume;
+        watched.delete(channel);
+        // The hooks run only after the transport has reported that it listens.
+        if (!gate.isOpen) tellListening();
+        return gate.hold(begin)(...args);
+      };
     }
-    await setupChannel(channel, ...rest);
+    await setupChannel(channel, tellListening);
   };
   return async () => {
     isStopped = true;
@@ -95,7 +108,7 @@ async function stopMqtt(server: Internals): Promise<void> {
   client.handleMessage = ({ qos }, done) => done(qos === 1 ? new Error('the application shuts down') : undefined);
 }
 
-const BROKERS: Readonly<Record<string, (server: Internals) => StopConsuming>> = {
+const BROKERS: Readonly<Record<string, (server: Internals, gate: ConsumerGate) => StopConsuming>> = {
   ServerRMQ: rabbitMq,
   ServerKafka: (server) => async () => server.consumer?.stop(),
   ServerNats: (server) => () => Promise.all((server.subscriptions ?? []).map((each) => each.drain())),
@@ -104,31 +117,6 @@ const BROKERS: Readonly<Record<string, (server: Internals) => StopConsuming>> = 
 };
 
 /** Returns `undefined` unless the server is one of Nest's for a broker. This function must be called before the server listens. */
-export function prepareStop(server: Server): StopConsuming | undefined {
-  return byClassName(server, BROKERS)?.(server as unknown as Internals);
-}
-
-/**
- * The workers of the option `processors` are known only to the hook that `@nestjs/bullmq` gives their queue. It closes them, and then `this`.
- * Running jobs may still add others, so the hook gets a stand-in for the queue.
- */
-export function processorStops(discovery: DiscoveryService): StopConsuming[] {
-  return discovery
-    .getProviders()
-    .filter(({ token }) => typeof token === 'string' && token.startsWith('BullQueue_'))
-    .map(({ instance }) => Object(instance) as BullQueue)
-    .filter((queue) => queue.opts?.processors !== undefined)
-    .map(
-      (queue) => async () =>
-        queue.onApplicationShutdown?.call({ close: () => undefined, connection: { status: 'closed' } }),
-    );
-}
-
-/** Returns a function for each `@Processor` of `@nestjs/bullmq`. It also waits for the active jobs of that worker. */
-export function queueWorkerStops(discovery: DiscoveryService): StopConsuming[] {
-  return discovery
-    .getProviders()
-    .map(({ instance }) => Object(instance) as { readonly _worker?: { close(): Promise<void> } })
-    .filter((instance) => byClassName(instance, { WorkerHost: true }))
-    .map((host) => async () => host._worker?.close());
+export function prepareStop(server: Server, gate: ConsumerGate): StopConsuming | undefined {
+  return byClassName(server, BROKERS)?.(server as unknown as Internals, gate);
 }
