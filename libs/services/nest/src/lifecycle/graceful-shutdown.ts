@@ -39,6 +39,11 @@ import { trackMessages } from './track-requests.js';
  */
 const REPLY_MS = 100;
 
+/** NestJS keeps the server of grpc-js in this field while it listens. */
+interface GrpcServer {
+  readonly grpcClient?: { tryShutdown(onClosed: () => void): void } | null;
+}
+
 /** NestJS calls the hooks of this module last during a start, and first during a shutdown. */
 @Module({})
 export class FirstToStopModule implements OnApplicationBootstrap, OnModuleDestroy {
@@ -60,6 +65,7 @@ export class GracefulShutdown {
   readonly #brokerStops: StopConsuming[] = [];
   /** A custom transport can be stopped only by closing it. */
   readonly #customCloses: StopConsuming[] = [];
+  readonly #grpcServers: GrpcServer[] = [];
   #hasTransport = false;
   #isAttached = false;
   #isHandlingSigterm = false;
@@ -161,15 +167,18 @@ export class GracefulShutdown {
 
   #attach(server: Server): void {
     this.#hasTransport = true;
-    trackMessages(server, this.activity.attachMessages(protocolOf(server) !== undefined), this.health);
-    if (protocolOf(server) === undefined) {
+    const protocol = protocolOf(server);
+    const onCall = protocol === 'grpc' ? (): void => this.activity.noteCall() : undefined;
+    trackMessages(server, this.activity.attachMessages(protocol !== undefined), this.health, onCall);
+    if (protocol === 'grpc') this.#grpcServers.push(server as GrpcServer);
+    if (protocol === undefined) {
       const addHandler = server.addHandler.bind(server);
       server.addHandler = (pattern: unknown, handler, ...rest) => addHandler(pattern, this.gate.hold(handler), ...rest);
     }
     let close = server.close.bind(server) as () => unknown;
     const stop = prepareStop(server, this.gate);
     if (stop !== undefined) this.#brokerStops.push(stop);
-    else if (protocolOf(server) === undefined) {
+    else if (protocol === undefined) {
       const closeNow = close;
       this.#customCloses.push(async () => {
         // NestJS closes the transport again later.
@@ -199,6 +208,11 @@ export class GracefulShutdown {
       jobs,
       state: this.health,
       deregister: async (limitMs: number) => (registrar as Partial<ServiceRegistrar>).leave?.(limitMs),
+      // A caller that Corral cannot see keeps its connection until gRPC's GOAWAY, and NestJS would cancel its calls instead of sending that.
+      // The closing counts as a stream, because it also waits for the streams whose handlers have returned.
+      stopAccepting: () => {
+        for (const { grpcClient } of this.#grpcServers) grpcClient?.tryShutdown(messages.begin(() => true));
+      },
       stopRoles: async () => (methods as Partial<ShardWorkers>).beforeApplicationShutdown?.(),
     };
     await finishWork(work, this.options, { clock, log });

@@ -37,18 +37,20 @@ const HEALTH_CHECK = /"service":"(?:grpc\.health\.v1\.)?Health"/u;
  * Counts the handlers of a microservice until they have answered, and their outcomes for the gates of rollouts. This function must be called
  * before the handlers are added.
  */
-export function trackMessages(server: Server, messages: InProgress, outcomes?: Counter): void {
+export function trackMessages(server: Server, messages: InProgress, outcomes?: Counter, onCall?: () => void): void {
   const unaryCalls = watchUnaryCalls(server);
   const events = watchEvents(server);
   const addHandler = server.addHandler.bind(server);
   server.addHandler = (pattern: unknown, handler, ...rest) => {
-    const counter = HEALTH_CHECK.test(JSON.stringify(pattern)) ? undefined : outcomes;
+    const isHealthCheck = HEALTH_CHECK.test(JSON.stringify(pattern));
+    const counter = isHealthCheck ? undefined : outcomes;
     counter?.countRequest('served', 0);
     const [isForEvents] = rest;
     const route = routeNameOf(pattern);
     // The wrapper is a proxy, because NestJS chains the handlers of an event through their properties.
     const tracked = new Proxy<MessageHandler>(handler, {
       apply: (target, self, args: unknown[]) => {
+        if (!isHealthCheck) onCall?.();
         let hasEmitted = false;
         const unaryCall = args.find((each): each is UnaryCall => unaryCalls.has(each as UnaryCall));
         const isStream = (): boolean => hasEmitted || (unaryCall === undefined && args.some(isGrpcCall));

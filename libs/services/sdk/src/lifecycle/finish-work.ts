@@ -21,6 +21,8 @@ export interface RunningWork {
   readonly state: Pick<ProcessState, 'handlers'>;
   /** Drains and removes the registration. */
   readonly deregister: (limitMs: number) => Promise<void> | undefined;
+  /** Is called when the callers have had their time to leave, for a server that can refuse new calls and finish the others. */
+  readonly stopAccepting?: () => void;
   /** Aborts the signals of the roles, and resolves when each was given up after its handler. */
   readonly stopRoles: () => Promise<void>;
 }
@@ -30,7 +32,7 @@ export interface RunningWork {
  * one time limit. The roles stop during the drain, because a drain for DNS clients can outlast the orchestrator's patience.
  */
 export async function finishWork(
-  { activity, deregister, jobs, state: { handlers }, stopRoles }: RunningWork,
+  { activity, deregister, jobs, state: { handlers }, stopAccepting, stopRoles }: RunningWork,
   options: CorralUses,
   { clock, log }: { readonly clock: HostClock; readonly log: Logger },
 ): Promise<void> {
@@ -43,6 +45,7 @@ export async function finishWork(
   const awaitsUnseen = registerService !== undefined && registerService.drainGraceMs === undefined;
   while (awaitsUnseen && activity.isStillCalled && elapsedMs() < Math.min(shutdownTimeoutMs, UNSEEN_CALLERS_MS_MAX))
     await clock.sleep(POLL_MS);
+  stopAccepting?.();
   // The second wait is for requests that arrived, and shards that were acquired, during the first.
   const allEnded = (): Promise<unknown> => Promise.all([jobsEnded, requests.ended(), handlers.ended()]);
   const streamTimer = setInterval(() => {

@@ -91,12 +91,13 @@ export class ServerActivity {
 
   #began(open: OpenRequest): void {
     open.kind = this.#kindOf(open.request);
-    if (open.kind === 'call') this.#noteCall();
+    if (open.kind === 'call') this.noteCall();
     if (this.#isShuttingDown) this.#await(open);
     else if (isCallOnUncountedConnection(open)) this.#begunRequestCount += 1;
   }
 
-  #noteCall(): void {
+  /** Records the arrival of a call, for `isStillCalled`. */
+  noteCall(): void {
     const nowMs = this.clock.nowMs();
     const pauseMs = Math.max(1, nowMs - this.#lastCallAtMs);
     if (pauseMs < SILENCE.msMax) this.#pauseMs += (pauseMs - this.#pauseMs) * (this.#pauseMs === 0 ? 1 : 0.1);
