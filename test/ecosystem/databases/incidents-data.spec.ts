@@ -164,6 +164,14 @@ describeWith('PostgreSQL keeps its writes', [needsPostgres], () => {
     expect(await systemOf()).toBe(system);
   });
 
+  it('copies the primary after its data directory was moved away while the agent ran', async () => {
+    const [, b] = await group.startPair();
+    await b.crash();
+    renameSync(b.data, `${b.data}-old`);
+    await group.follow(b);
+    expect(await group.writesOn(b)).toEqual(group.written);
+  });
+
   it('reports no position for an interrupted copy, and completes it after a restart of the agent', async () => {
     await startPrimary();
     const b = await group.add('b');

@@ -11,7 +11,6 @@ import type {
   Upstream,
 } from '@corral/failover';
 import { addressOf } from '@corral/run';
-import { chownSync, existsSync, mkdirSync } from 'node:fs';
 import type { DriverWith } from '../../capabilities.js';
 import { divergedCopiesOf, type DriverContext } from '../../driver.js';
 import { enforce, type Finding } from '../../findings.js';
@@ -137,9 +136,7 @@ export class PostgresDriver implements DriverWith<(typeof CAPABILITIES)[number]>
   async check(): Promise<void> {
     const { context, data } = this.#parts;
     enforce(await this.examine(), context.logger);
-    if (existsSync(data.path())) return;
-    mkdirSync(data.path(), { mode: 0o700 });
-    if (data.owner !== undefined) chownSync(data.path(), data.owner.uid, data.owner.gid);
+    data.create();
   }
 
   divergedCopies(): readonly string[] {

@@ -251,6 +251,7 @@ export class DataBuilder {
   async #clear(signal: AbortSignal): Promise<void> {
     const data = this.#data;
     await this.#begin(signal);
+    data.create();
     const inside = readdirSync(data.path()).map((name) => data.path(name));
     for (const path of [...filesOutside(data), ...inside]) await rm(path, { recursive: true });
     chmodSync(data.path(), 0o700);

@@ -1,7 +1,7 @@
 import { decodeRecord, encodeRecord } from '@corral/primitives';
 import { AgentSetupError, type Owner, readIfExists, writeDurably } from '@corral/run';
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { chownSync, existsSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Account, accountOf, asUser } from '../../../tools/account.js';
 import { findProgram, runTool, type Tool } from '../../../tools/run-tool.js';
@@ -69,6 +69,13 @@ export class DataDirectory {
 
   get hasData(): boolean {
     return this.has('PG_VERSION');
+  }
+
+  /** Creates the directory unless it exists. An operator may move it away at any time, to get a new copy. */
+  create(): void {
+    if (existsSync(this.path())) return;
+    mkdirSync(this.path(), { mode: 0o700 });
+    if (this.owner !== undefined) chownSync(this.path(), this.owner.uid, this.owner.gid);
   }
 
   /** A program of this machine, run as the owner of the data. */
