@@ -267,6 +267,7 @@ function resolveReplication({ lifecycle, replication }: CandidateOptions): Repli
         canReseed: lifecycle.reseed !== undefined,
         canRestart: lifecycle.restart !== undefined,
         continuesAlone: continueAloneAfterMs !== undefined,
+        synchronousCount,
       },
     },
   };

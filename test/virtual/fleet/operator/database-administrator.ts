@@ -37,8 +37,10 @@ export class DatabaseAdministrator {
   async setUp(): Promise<void> {
     const world = this.#world;
     world.spawn(this.group.keepCommitting(() => this.judge.check()));
-    for (const agent of this.agents) {
+    for (const [index, agent] of this.agents.entries()) {
       agent.start();
+      // An empty server waits for the standbys that its commits require.
+      if (index < this.group.synchronousCount) continue;
       await world.until(() => this.group.primary !== undefined, RECOVERY_MS);
     }
     await this.requireRecovery();

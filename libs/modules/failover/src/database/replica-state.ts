@@ -87,6 +87,8 @@ export interface ReplicaReport extends ReplicaState {
     readonly canReseed: boolean;
     readonly canRestart: boolean;
     readonly continuesAlone: boolean;
+    /** How many standbys the candidate's commits would wait for. A report of 0.6.0 lacks this field. */
+    readonly synchronousCount?: number;
   };
 }
 

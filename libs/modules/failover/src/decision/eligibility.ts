@@ -7,6 +7,7 @@ import { NO_REPLICATION, type ReplicaReport } from '../database/replica-state.js
 import type { Candidate, CandidateReport, GroupRecord, GroupState } from './group-state.js';
 
 export const NEVER_PROMOTE = 'it is set to never be promoted';
+const EMPTY = 'it is empty, or has lost its position in a restart';
 
 /** Whether replication positions decide the next active in this group. */
 export const isReplicated = ({ candidates }: GroupState, record: GroupRecord): boolean =>
@@ -93,10 +94,8 @@ export function whyUnsafe(candidate: Candidate, group: GroupState, record: Group
   if (answer.isStray === true) return 'it is on a timeline that the group did not begin';
   const unseen = whyRecordInDoubt(answer.position, group, record);
   if (unseen !== undefined) return unseen;
-  if (answer.position === undefined) {
-    const isAllowed = (isFormer && answer.isComplete === true) || hasNothingToLose(group, record);
-    return isAllowed ? undefined : 'it is empty, or has lost its position in a restart';
-  }
+  if (answer.position === undefined)
+    return isFormer && answer.isComplete === true ? undefined : whyNoEmptyStart(answer, group, record);
   const belowFloor = whyBelowFloor(answer.position, record);
   if (belowFloor !== undefined) return belowFloor;
   const final = finalPositionIn(group, record);
@@ -170,15 +169,24 @@ function whyTooFar(candidate: Candidate, group: GroupState, record: GroupRecord)
   return lag > lagMax ? `its lag of ${lag} exceeds the maximum of ${lagMax}` : undefined;
 }
 
-/** Whether no candidate has data, and no absent member can have data that was promised to survive. */
-function hasNothingToLose({ candidates }: GroupState, record: GroupRecord): boolean {
+/** Returns why the group must not begin with this empty database: a candidate has data, or a server that has not answered may have some. */
+function whyNoEmptyStart(own: ReplicaReport, { candidates }: GroupState, record: GroupRecord): string | undefined {
   const { members, synchronousCount, system } = record.replication ?? NO_REPLICATION;
-  if (candidates.some(({ replication }) => hasData(replication) || replication?.isForeign)) return false;
-  if (members.length === 0) return true;
+  if (candidates.some(({ replication }) => hasData(replication) || replication?.isForeign)) return EMPTY;
+  const answered = candidates.filter((each) => answerOf(each, record)).map(({ id }) => id);
+  if (members.length === 0) {
+    // A group without a record may still have data, as when the ensemble's tree is new. An empty founder needs its standbys for its first
+    // commit anyway, so it waits for them, and one of them may bring the data.
+    const silent = candidates.find(({ id, replication }) => replication !== undefined && !answered.includes(id));
+    if (silent !== undefined) return `it is empty, and ${silent.id} may have data`;
+    const missingCount = 1 + (own.abilities?.synchronousCount ?? 0) - answered.length;
+    return missingCount > 0
+      ? `it is empty, and other servers may have data; start the agents of ${missingCount} more, or begin empty with switch --force --accept-data-loss`
+      : undefined;
+  }
   // Only an asynchronous cache may begin again empty. A durable database that is missing, as on a volume that is not mounted, may return,
   // and a primary that has continued alone has left its data with a standby that is no member now.
   if (system !== undefined || candidates.some(({ replication }) => replication?.abilities?.continuesAlone))
-    return false;
-  const hasAnswered = (id: string): boolean => candidates.some((each) => each.id === id && answerOf(each, record));
-  return synchronousCount === 0 && members.every(({ id }) => hasAnswered(id));
+    return EMPTY;
+  return synchronousCount === 0 && members.every(({ id }) => answered.includes(id)) ? undefined : EMPTY;
 }

@@ -212,3 +212,30 @@ it.each([
 ])('judges %s', (_name, holding, mark, claim) => {
   expect(claimOf({ ...end(3, 30), ...holding }, mark, RECORD, false)).toEqual(claim);
 });
+
+it('founds no group with an empty database that starts alone, and takes the data of a server that starts later', async () => {
+  const stage = await withRunningPrimary({ isPrimary: false, canResume: true, log: [-1] });
+  stage.launch('b');
+  await stage.pass(5 * EXPIRY_MS);
+  expect(await activeOf(stage)).toBeUndefined();
+  stage.launch('a');
+  await stage.pass(3000);
+  expect([await activeOf(stage), stage.node('b').log[0]]).toEqual(['a', -1]);
+});
+
+it('founds no group with empty databases while another one is slow to tell whether it has data', async () => {
+  const stage = await withRunningPrimary({ isPrimary: false, canResume: true, log: [-1], isDiskHung: true });
+  for (const id of 'abc') stage.launch(id);
+  await stage.pass(5 * EXPIRY_MS);
+  expect(await activeOf(stage)).toBeUndefined();
+  stage.node('a').isDiskHung = false;
+  await stage.pass(3000);
+  expect([await activeOf(stage), stage.node('b').log[0]]).toEqual(['a', -1]);
+});
+
+it('founds a group with empty databases as soon as they are enough to commit', async () => {
+  const stage = await ReplicaStage.start(OPTIONS, {});
+  for (const id of 'ab') stage.add(id);
+  await stage.pass(1500);
+  expect([await activeOf(stage), stage.acknowledged.length > 0]).toEqual(['a', true]);
+});

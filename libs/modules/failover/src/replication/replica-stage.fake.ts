@@ -138,6 +138,11 @@ export class ReplicaStage {
     for (const [id, own] of Object.entries(nodes)) {
       stage.add(id, own);
       await stage.pass(200);
+      if (stage.nodes.size > 1 || !options.replication.synchronousCount) continue;
+      // An empty database would wait for the next node, which could then win by its priority.
+      const founding = stage.failover.failover(GROUP, { acceptDataLoss: true });
+      await stage.pass(200);
+      await founding;
     }
     await stage.pass(1500);
     return stage;

@@ -54,7 +54,8 @@ export class Rejoiner {
     const source = await contact();
     if (system !== undefined && system !== source.system)
       throw new Error(
-        `${data.path()} belongs to another database system than ${active.id}; move it away to get a copy`,
+        `${data.path()} belongs to another database system than ${active.id}. If that is the right data, stop all agents, delete the group, ` +
+          'empty the other servers and start this agent first; otherwise move it away to get a copy',
       );
     regression.aimAt(source.offset);
     if (builder.isIntact && active.isKnown && !isStreaming) regression.suspectIfUnrecorded();
