@@ -2,7 +2,7 @@ import * as probes from '@corral/probes';
 import { withDeadline } from '@corral/timing';
 import type { LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { HealthCheckSpec, ServiceInstance } from '../instance/instance.js';
+import type { HealthCheckSpec, HttpCheckSpec, ServiceInstance } from '../instance/instance.js';
 import { namedPort } from '../instance/named-ports.js';
 
 /** The instance and the check that a probe runs, with its time limit. */
@@ -106,17 +106,27 @@ const tcpProbe: Probe = async (target) => void (await probes.tcpProbe(placeOf(ta
 const httpProbe: Probe = async (target) => {
   const { check, connect, lookupFor, signal } = target;
   if (check.kind !== 'http') throw new TypeError(`a check of kind ${check.kind} does not use HTTP`);
-  const { followsRedirects, headers, method, path = '/health', statuses, tls, tlsServerName, warningStatuses } = check;
+  const { followsRedirects, headers, method, path = '/health', statuses, tls, tlsServerName } = check;
   const request = { followsRedirects, headers, method, path, statuses, tls, tlsServerName };
   try {
     await probes.httpProbe({ ...placeOf(target), ...request, connect, lookupFor })(signal);
   } catch (error) {
     if (!(error instanceof probes.UnhealthyStatusError)) throw error;
     const reason = `the status is ${error.status}`;
-    if (warningStatuses?.includes(Number(error.status)) !== true) throw new Error(reason, { cause: error });
+    if (!warningStatusesOf(check, target.instance).includes(Number(error.status)))
+      throw new Error(reason, { cause: error });
     target.onWarning?.(reason);
   }
 };
+
+/**
+ * The probes alone can exhaust an application's rate limit, on all its instances at once. The status 429 then says nothing about the
+ * instance's health, so by default it neither takes an instance out of service nor puts one in.
+ */
+function warningStatusesOf(check: HttpCheckSpec, { health, status }: ServiceInstance): readonly number[] {
+  const isInService = status !== 'DOWN' && health !== 'failing';
+  return check.warningStatuses ?? (isInService && check.statuses === undefined ? [429] : []);
+}
 
 /** Passes when the instance answers SERVING. */
 const grpcProbe: Probe = async (target) => {

@@ -77,7 +77,7 @@ export interface GrpcCheckSpec extends CheckTiming {
  * | `kind` | | `http` (2xx status), `tcp` (connects) or `grpc` (`grpc.health.v1`) |
  * | `path`, `port` | `/health`, the instance's port | What to probe |
  * | `portName` | | A named port, in place of `port` |
- * | `warningStatuses` | | HTTP statuses that give a `warning` instead of a failure, such as `[429]` |
+ * | `warningStatuses` | 429 while the instance is in service, unless `statuses` is set | HTTP statuses that give a `warning` instead of a failure |
  * | `method`, `headers` | `GET`, none | The HTTP request |
  * | `followsRedirects` | `false` | Follow redirects that stay on the instance's address |
  * | `tls` | `false` | Use TLS, without verifying the certificate |

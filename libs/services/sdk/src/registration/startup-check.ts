@@ -36,8 +36,8 @@ export class StartupCheck {
 
   /** `instance` has the address and ports at which this process reaches its own server. */
   constructor(instance: InstanceSpec, dependencies: StartupCheckDependencies) {
-    // Probes take a listed instance, but read only its address and ports.
-    this.#instance = instance as ServiceInstance;
+    // Probes take a listed instance, but read only its address, its ports and whether it is in service.
+    this.#instance = { ...instance, status: 'DOWN' } as ServiceInstance;
     this.#dependencies = dependencies;
     this.firstResult = this.#probeAll();
     this.passed = new Promise((resolve) => void this.#repeat().then(resolve, () => undefined));
