@@ -2,9 +2,12 @@ import type { ConfigTree, RejectionReason } from '@corral/live-config';
 import { hiddenReason } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
 
+/** No runtime reads a name such as LaunchDarkly's `LD_SDK_KEY` or `PYTHON_SERVICE_URL`. Ruby's debugger does read `RUBY_DEBUG_PORT`. */
+const OF_APPLICATION = '(?:LD|PYTHON|PERL|RUBY)_(?!DEBUG_)(?:.*_)?(?:URL|URI|ENDPOINT|HOST|PORT|KEY|TOKEN|SECRET|ID)$';
+
 /** Variables that select the code that a process loads, whom it trusts, or where its traffic goes. */
 export const PROTECTED_VARIABLES = new RegExp(
-  `^(?:${[
+  `^(?!${OF_APPLICATION})(?:${[
     // The loader and the C library
     '(?:LD|DYLD|GLIBC|MALLOC)_.*|GCONV_PATH|LOCPATH|NLSPATH|HOSTALIASES|LOCALDOMAIN|RES_OPTIONS|TZDIR',
     // Shells, and programs that others start
@@ -31,9 +34,11 @@ const VARIABLE = /^[\w-]+$/;
  */
 export function variablesOf(values: ConfigTree): Variables {
   const allowed = process.env['CORRAL_ENV_ALLOW']?.split(',').map((name) => name.trim()) ?? [];
+  // The file of the local mode belongs to the user who runs the program.
+  const isTrusted = Boolean(process.env['CORRAL_LOCAL']);
   const entries = Object.entries(values).flatMap(([name, value]): [string, string][] => {
     if (!VARIABLE.test(name) || typeof value === 'object') return [];
-    if (PROTECTED_VARIABLES.test(name) && !allowed.includes(name))
+    if (!isTrusted && PROTECTED_VARIABLES.test(name) && !allowed.includes(name))
       throw new Error(`${name} is a protected variable; remove it, or list it in CORRAL_ENV_ALLOW`);
     if (String(value).includes('\0')) throw new Error(`${name} contains a NUL character, which a variable cannot hold`);
     return [[name, String(value)]];
