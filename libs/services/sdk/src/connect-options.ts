@@ -8,7 +8,7 @@ export interface ConnectOptions
     PlatformOptions,
     Partial<Pick<ClientOptions, 'connect' | 'logger'> & SharedApi & SharedClient>,
     Pick<CorralUses, 'leaseMs' | 'processName' | 'roles' | 'shutdownStreamTimeoutMs' | 'shutdownTimeoutMs'> {
-  /** How `fetch` chooses instances. `services` is needed only for names that have a dot or a capital letter. */
+  /** How `fetch` chooses instances. `services` is needed only for names that have a dot, or capitals that a `URL` would drop. */
   readonly http?: Partial<HttpOptions> | undefined;
   /** A directory for the last known configuration and instances, from which the service can start while Corral is unreachable. */
   readonly localCopy?: string | undefined;

@@ -54,6 +54,17 @@ it('names the remedy if a URL has dropped port 80, unless the name is listed as 
   await expect(call(['legacy'])).rejects.toThrow(/has no instance$/);
 });
 
+it.each([
+  ['http://orderService/a', 'orderService'],
+  ['http://ann:Pw@orderService?a', 'orderService'],
+  ['http://PRICING/a', 'pricing'],
+])('sends a call of %s to the service %s', async (url, expected) => {
+  const call = async (name: string): Promise<string> =>
+    ['orderService', 'pricing'].includes(name) ? name : Promise.reject(new NoInstanceError(name, 0));
+  const discovery = { pool: (name: string) => ({ call: () => call(name) }) };
+  expect(await routeFetch(new ServiceRoutes(discovery as unknown as Discovery, {}), url, {})).toBe(expected);
+});
+
 it('limits a Request too, although each has a signal', async () => {
   expect(await routeFetch(routesWith(), new Request('http://pricing/'), {})).toBe(30_000);
 });

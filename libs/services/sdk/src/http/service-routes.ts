@@ -24,6 +24,8 @@ const POOLS_MAX = 1000;
 const PLAIN_NAME = /^http:\/\/(?!localhost$)[a-z\d][\w-]*$/;
 /** `URL` drops the default port, so it is looked for in the text. */
 const HAS_PORT = /^\s*http:\/\/[^/?#]*:\d+(?:[/?#]|$)/i;
+/** `URL` also drops the capitals of a host, which the name of a service may have. */
+const WRITTEN_HOST = /^(\s*http:\/\/(?:[^/?#\\]*@)?)([\w-]+)(?=[/?#]|$)/i;
 const ACTIVE_NAME = /^https?:\/\/([a-z\d][\w.-]*)\.active$/;
 
 /**
@@ -41,7 +43,7 @@ export class ServiceRoutes {
     this.#actives = actives;
     this.#discovery = discovery;
     this.#options = checkHttpOptions(options);
-    for (const name of options.services ?? []) this.#open(name);
+    for (const name of options.services ?? []) this.#open(name.toLowerCase(), name);
   }
 
   /** Whether the URL names a service. */
@@ -56,15 +58,15 @@ export class ServiceRoutes {
     return (this.#options.services ?? []).some((name) => origin === `http://${name.toLowerCase()}`);
   }
 
-  #open(name: string): InstancePool {
+  #open(host: string, name = host): InstancePool {
     const { confirmsDrains, ejection, filter, portName, strategy, zone } = this.#options;
     const pool = this.#discovery.pool(name, { strategy, zone, confirmsDrains, ejection, filter, portName });
-    this.#pools.set(`http://${name.toLowerCase()}`, pool);
+    this.#pools.set(host, pool);
     return pool;
   }
 
-  #poolOf(origin: string, name: string): InstancePool {
-    const pool = this.#pools.get(origin);
+  #poolOf(name: string): InstancePool {
+    const pool = this.#pools.get(name);
     if (pool !== undefined || this.#pools.size < POOLS_MAX) return pool ?? this.#open(name);
     throw new RangeError(
       `cannot call ${name}: this process has called ${POOLS_MAX} services; use the global fetch for other hosts`,
@@ -87,7 +89,7 @@ export class ServiceRoutes {
       // The caller's signal must still reach the body after the call has returned.
       return request.send(address, signal && signal !== limit ? anySignal(signal, limit) : limit);
     };
-    const group = this.#pools.has(origin) ? undefined : ACTIVE_NAME.exec(origin)?.[1];
+    const group = this.#isListed(origin) ? undefined : ACTIVE_NAME.exec(origin)?.[1];
     if (group !== undefined && this.#actives !== undefined)
       return callActive(this.#actives, group, send, {
         scheme: protocol.slice(0, -1),
@@ -95,7 +97,8 @@ export class ServiceRoutes {
         timeoutMs,
         isRepeatable: !isStream,
       });
-    const pool = this.#poolOf(origin, hostname);
+    const name = this.#isListed(origin) ? hostname : (WRITTEN_HOST.exec(url)?.[2] ?? hostname);
+    const pool = this.#poolOf(name);
     try {
       const limits = {
         signal,
@@ -104,6 +107,12 @@ export class ServiceRoutes {
       };
       return await pool.call((target) => send(target.url, target.signal), limits);
     } catch (error) {
+      // A host is the same in any case, so `http://PRICING/` reaches `pricing` unless a service has that spelling.
+      if (error instanceof NoInstanceError && error.known === 0 && name !== hostname)
+        return this.call(
+          url.replace(WRITTEN_HOST, (_all, start: string) => start + hostname),
+          request,
+        );
       if (error instanceof NoInstanceError) countUnsentCall(pool.service);
       if (error instanceof NoInstanceError && error.known === 0 && !this.#isListed(origin)) {
         const remedy = `if it is a host, pass "${origin}:80/" as a string, because a URL or a Request drops that port`;
