@@ -166,6 +166,23 @@ describe.each<[Way, Way]>([
     expect((await two.stage.wait(new ShardGroup(two.stage.client, 'shop-cart').status())).unserved).toHaveLength(4);
   });
 
+  it('declares its group of shards again when the tree has lost it, as after a restore', async () => {
+    const served: corral.OwnedShard[] = [];
+    @Injectable()
+    class Indexer {
+      @corral.ServeShards('shop-cart', { shards: 2 })
+      index(owned: corral.OwnedShard) {
+        served.push(owned);
+      }
+    }
+    const replica = await start(firstWay, {}, { providers: [Indexer] });
+    await two.stage.sleep(5000);
+    await two.stage.wait(two.stage.client.deleteRecursive('/sharding/shop-cart'));
+    await two.stage.sleep(15_000);
+    expect(served.map(({ signal }) => signal.aborted)).toEqual([true, true, false, false]);
+    await replica.close();
+  });
+
   it('warns in the log and in the problems while two services share a job', async () => {
     const jobsWith = (name: string, scope: 'cluster' | 'service') => {
       @Injectable()

@@ -45,6 +45,8 @@ export interface ServeOptions {
   readonly prepare?: ShardHandler | undefined;
   /** @internal The SDK passes the condition of the worker's process. */
   readonly condition?: ProcessCondition | undefined;
+  /** @internal Runs when the worker wants to join and finds no group. A restore can take away a group that the process has declared. */
+  readonly onMissingGroup?: (() => Promise<void>) | undefined;
 }
 
 /** What all runs of a session share. */

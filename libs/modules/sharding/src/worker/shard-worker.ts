@@ -98,9 +98,9 @@ export class ShardWorker {
    */
   serve(handler: ShardHandler, options: ServeOptions = {}): Promise<void> {
     checkFunction('handler', handler);
-    const { condition, prepare } = checkOptionNames(options, { condition: true, prepare: true });
+    const { prepare } = checkOptionNames(options, { condition: true, onMissingGroup: true, prepare: true });
     if (prepare !== undefined) checkFunction('prepare', prepare);
-    return (this.#serving ??= this.#serve({ condition, handler, prepare }));
+    return (this.#serving ??= this.#serve({ ...options, handler }));
   }
 
   /** Changes what the controller knows about this worker, for example the load of its shards. @throws InvalidOptionError */
@@ -155,7 +155,11 @@ export class ShardWorker {
         this.#logger('warn', 'failed to serve shards', { group: this.#group, cause: describeError(error) }),
     };
     await keepTrying(retries, async () => {
-      while (!signal.aborted) await this.#hold(await this.#acquireSeat(signal), handlers);
+      while (!signal.aborted) {
+        const { onMissingGroup } = handlers;
+        if (onMissingGroup && !(await this.#client.exists(this.#layout.definition, { signal }))) await onMissingGroup();
+        await this.#hold(await this.#acquireSeat(signal), handlers);
+      }
     });
     await Promise.all([controlling, this.#handlersEnded()]);
   }

@@ -26,6 +26,7 @@ export function servedGroup(
   const { weight, zone } = uses.registerService ?? {};
   const worker = coordination.shardWorker(group, { ...role, weight, zone, logger: log });
   const handler: ShardHandler = (owned) => state.handlers.during(() => call(owned));
+  let isDeclared = false;
   const serve = (signal: AbortSignal): void => {
     let wasReady = true;
     const report = (): void => {
@@ -35,7 +36,10 @@ export function servedGroup(
     };
     report();
     onAbort(signal, state.onChange(report));
-    void worker.serve(handler, { condition: state });
+    const onMissingGroup = async (): Promise<void> => {
+      if (isDeclared && options !== undefined) await declare(context, group, options, signal);
+    };
+    void worker.serve(handler, { condition: state, onMissingGroup });
   };
   let isServing = false;
   return {
@@ -45,6 +49,7 @@ export function servedGroup(
       try {
         // The group is declared first, so that the method is not called for shards of a group with an unexpected shard count.
         if (options !== undefined) await declare(context, group, options, signal);
+        isDeclared = true;
       } finally {
         if (!signal.aborted && !isServing) serve(signal);
         isServing = !signal.aborted;

@@ -61,12 +61,11 @@ export class LeasedWorker implements Pick<ShardWorker, keyof ShardWorker> {
     this.#fields = { capacities, host, incarnation, isDraining, readiness, shardLoads, tags, weight, zone };
   }
 
-  serve(handler: ShardHandler, { condition, prepare }: ServeOptions = {}): Promise<void> {
+  serve(handler: ShardHandler, options: ServeOptions = {}): Promise<void> {
     const parts = {
+      ...options,
       group: this.#group,
-      condition,
       handler,
-      prepare,
       fields: () => this.#fields,
       leftovers: this.#leftovers,
     };
@@ -113,7 +112,11 @@ export class LeasedWorker implements Pick<ShardWorker, keyof ShardWorker> {
     while (!signal.aborted) {
       let pauseMs = POLL_MS;
       try {
-        await this.#hold(new LeasedShards(this.#context, parts, await this.#join(signal)), signal);
+        const lease = await this.#join(signal).catch(async (error: unknown) => {
+          if (isProblem(error, 'not-found')) await parts.onMissingGroup?.();
+          throw error;
+        });
+        await this.#hold(new LeasedShards(this.#context, parts, lease), signal);
       } catch (error) {
         if (!signal.aborted && !isProblem(error, 'not-found')) {
           logger('warn', 'failed to serve shards', { group: this.#group, cause: describeError(error) });
