@@ -7,6 +7,7 @@ import type { EncryptableDocument } from '../values/encryption/encrypted-documen
 import { InvalidInputError } from '../values/errors.js';
 import { hasEmptyShare } from '../values/flags.js';
 import { wordsOf } from '../values/keys/declared-keys.js';
+import { namesQuantity } from '../values/keys/key-names.js';
 import type { KeyEdit } from '../values/keys/types.js';
 import { documentId, isSlipOf, type Scope } from '../values/names.js';
 import { REMOVE_MARK } from '../values/removals.js';
@@ -24,9 +25,6 @@ const MAY_RESPELL = /\d\.\d*0\b|\d[eE][-+]?\d|\b0[xo]|[\s[,]\+?\.\d|[\s[,]\+\d|\
 /** YAML 1.1 reads these as false. `OFF` and `NO` are left out, because they are usually a log level and a country. */
 const OLD_FALSE = /\b(?:[Oo]ff|[Nn]o)\b/u;
 const NAMES_VARIANT = /^\/(?:flags|\$evaluators)\b.*\/(?:defaultVariant$|targeting\/|\d)/u;
-/** A key whose name ends in one of these words holds a quantity, for which `1.0` and `1` are the same. */
-const QUANTITY =
-  /(?:^|[^a-z])(?:ratio|rate|probability|factor|multiplier|weight|threshold|percent|percentage|fraction|share|scale|jitter|temperature|price|amount|fee|cost|timeout|delay|interval|second|cpu|limit)s?(?:\/\d+)?$/u;
 /** Nothing but a number is written so. */
 const SCIENTIFIC = /^-?\d\.\d+e[-+]\d+$/iu;
 const MAY_BE_DOUBTFUL = /null|~|:\s*$|fractional|"(?:true|false)"|'(?:true|false)'|\b(?:yes|no|on|off)\b/imu;
@@ -154,7 +152,7 @@ export async function checkSpelling(
   const misread = [...leavesOf(await valuesOf(document, scope))].filter(([pointer, value]) =>
     typeof value === 'number'
       ? String(value) !== texts.get(pointer) &&
-        !QUANTITY.test(pointer.replaceAll(/(?<=[a-z])(?=[A-Z])/gu, '_').toLowerCase()) &&
+        !namesQuantity(pointer) &&
         !SCIENTIFIC.test(texts.get(pointer) as string)
       : typeof value === 'string' &&
         texts.get(pointer) === 'false' &&

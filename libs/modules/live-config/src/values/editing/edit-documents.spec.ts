@@ -99,6 +99,17 @@ const SCHEMA = {
   },
 };
 
+it('reads a new entry of a table of rates as a number, although it ends in a zero', () => {
+  const { edited } = editDocuments({
+    kind: 'edit',
+    documents: [{ name: 'main', format: 'json', content: '{"rates": {"gbp": 0.8}}' }],
+    edits: [{ name: 'rates.usd', text: '1.10' }],
+    schemas: new Map(),
+    inherited: new Map(),
+  });
+  expect(JSON.parse(edited[0]!.content)).toEqual({ rates: { gbp: 0.8, usd: 1.1 } });
+});
+
 it.each<[string, unknown, Partial<KeyEdit>, unknown]>([
   ['ratio', 0.25, { text: '0.50' }, 0.5],
   ['tag', '1.9', { text: '1.10' }, '1.10'],
@@ -124,6 +135,9 @@ it.each<[string, unknown, Partial<KeyEdit>, unknown]>([
   ['share', '0.10', { text: '0.50' }, 0.5],
   ['version', undefined, { text: '15' }, '15'],
   ['unknown', undefined, { text: '1.10' }, '1.10'],
+  ['shippingFee', undefined, { text: '4.90' }, 4.9],
+  ['discount', undefined, { text: '0.10' }, 0.1],
+  ['SHIPPING_FEE', undefined, { text: '4.90' }, '4.90'],
   ['unknown', undefined, { text: 'true' }, true],
 ])('sets %s, which was %j, from %j to %j', (name, old, given, expected) => {
   const { edited } = editDocuments({

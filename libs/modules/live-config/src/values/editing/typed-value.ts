@@ -2,7 +2,7 @@
 import { isEncrypted } from '../encryption/encrypted-value.js';
 import { InvalidInputError } from '../errors.js';
 import { isFlagDefinition } from '../flags.js';
-import { jsonIn } from '../keys/key-names.js';
+import { jsonIn, namesQuantity } from '../keys/key-names.js';
 import type { KeyEdit } from '../keys/types.js';
 import { REMOVE_MARK } from '../removals.js';
 import { type ConfigValue, isTree } from '../tree.js';
@@ -53,7 +53,8 @@ export function typedValueOf(
   }
   // A variable is one text, whatever it looks like.
   const isText = typeof value === 'object' && value !== null && replaced === undefined && VARIABLE.test(name);
-  if (types.length === 0) return value === undefined || isText || isRespelled(asJson, value) ? asText : asJson;
+  const keepsSpelling = isRespelled(asJson, value) && (VARIABLE.test(name) || !namesQuantity(name));
+  if (types.length === 0) return value === undefined || isText || keepsSpelling ? asText : asJson;
   const fits =
     value !== undefined && (types.includes(kindOf(value)) || (typeof value === 'number' && types.includes('integer')));
   const wasText = typeof replaced === 'string' && (isAmbiguous(replaced) || isEncrypted(replaced));
@@ -97,7 +98,7 @@ function typesOf(name: string, replaced: ConfigValue | undefined): string[] {
 }
 
 /** Whether a program would get this number in another spelling, as with the version 1.10 or the commit 12e3. */
-const isRespelled = (text: string, value: ConfigValue): boolean =>
+const isRespelled = (text: string, value: ConfigValue | undefined): boolean =>
   typeof value === 'number' && /\.\d*0$|e|^-0$/iu.test(text) && String(value) !== text;
 
 export function schemaOf(name: string, schema: Schema | undefined): Schema | undefined {

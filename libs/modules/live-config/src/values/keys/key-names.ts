@@ -91,3 +91,13 @@ export function coversKey(patterns: readonly string[], name: string, value: Conf
     return matchesKey(pattern, name) || names.some((each) => matchesKey(dotted, name + each.replaceAll('/', '.')));
   });
 }
+
+const QUANTITY =
+  /(?:^|[^a-z])(?:ratio|rate|probability|factor|multiplier|weight|threshold|percent|percentage|fraction|share|scale|jitter|temperature|price|amount|fee|cost|discount|tax|timeout|delay|interval|second|cpu|limit)s?(?:\/\d+)?$/u;
+const TABLE_OF_QUANTITIES = /(?:^|[^a-z])(?:rate|weight|price|fee)s[./][^./]+$/u;
+
+/** Whether a dotted name or a pointer says that its key holds a quantity, for which `1.0` and `1` are the same. */
+export function namesQuantity(name: string): boolean {
+  const words = name.replaceAll(/(?<=[a-z])(?=[A-Z])/gu, '_').toLowerCase();
+  return QUANTITY.test(words) || TABLE_OF_QUANTITIES.test(words);
+}
