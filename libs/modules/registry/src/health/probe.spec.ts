@@ -19,11 +19,13 @@ it.each<[Partial<ServiceInstance>, Partial<HttpCheckSpec>, string]>([
 ])('a rate limit before the check of %j with %j gives %s', async (state, options, expected) => {
   const instance = { ...state, address: '127.0.0.1', port: (limited.address() as AddressInfo).port } as ServiceInstance;
   let health = 'passing';
-  await networkProbes.http!({
-    instance,
-    check: { kind: 'http', ...options },
-    signal: new AbortController().signal,
-    onWarning: () => void (health = 'warning'),
-  }).catch(() => (health = 'failing'));
+  await networkProbes
+    .http({
+      instance,
+      check: { kind: 'http', ...options },
+      signal: new AbortController().signal,
+      onWarning: () => void (health = 'warning'),
+    })
+    .catch(() => (health = 'failing'));
   expect(health).toBe(expected);
 });
