@@ -13,7 +13,7 @@ import { unlessAborted } from '@corral/timing';
 import { hostname } from 'node:os';
 import { ActiveConnection, type ConnectionOptions } from './active-connection.js';
 import { comparePositions } from './database/position.js';
-import { isEmptyBesideData, NEVER_PROMOTE } from './decision/eligibility.js';
+import { hasUnknownData, isEmptyBesideData, NEVER_PROMOTE } from './decision/eligibility.js';
 import { activeIn, type Reseed, STOPPING, type SwitchRequest, type Transition } from './decision/group-state.js';
 import type { HandBackPlan } from './decision/hand-back.js';
 import { ended, NEW_GROUP } from './decision/transitions.js';
@@ -359,13 +359,17 @@ function checkData(
 ): void {
   const targets = candidates
     .filter(({ id, problem }) => (to === undefined ? id !== active?.id && problem === undefined : id === to))
-    .sort((a, b) => comparePositions(b.replication?.position, a.replication?.position));
+    .sort(
+      (a, b) =>
+        comparePositions(b.replication?.position, a.replication?.position) ||
+        Number(hasUnknownData(b)) - Number(hasUnknownData(a)),
+    );
   if (targets.some(({ ineligible }) => ineligible === undefined)) return;
   const [target = targets[0]] = targets.filter(({ replication }) => replication?.neverPromote !== true);
   if (target?.ineligible === undefined) return;
   const { id, ineligible, lag = 0, replication } = target;
   if (to === undefined && isEmptyBesideData(target, candidates)) {
-    const strays = candidates.filter((each) => each.replication?.isStray === true).map((each) => each.id);
+    const strays = candidates.filter(hasUnknownData).map((each) => each.id);
     throw new SwitchoverRejectedError(
       group,
       `${id} is empty, and only ${strays.join(', ')} has data; name the next active with --to`,

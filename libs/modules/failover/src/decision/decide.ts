@@ -292,7 +292,8 @@ export function replicatedSuccessor(
   const awaited = candidates.filter(
     (each) =>
       each.replication !== undefined &&
-      each.replication.isForeign !== true &&
+      // A standby of a foreign primary answers only once an operator has accepted its promotion.
+      (each.replication.isForeign !== true || (request?.acceptDataLoss === true && isForced(each))) &&
       each.problem === undefined &&
       answerOf(each, record) === undefined &&
       !isNeedless(each),

@@ -34,12 +34,16 @@ export function isCoveredBy({ replication }: CandidateReport, answer: ReplicaRep
 export const hasData = (report: ReplicaReport | undefined): boolean =>
   (report?.position ?? report?.timelineMax) !== undefined;
 
-/** Whether a detached candidate has no data, although another has data that the group does not recognize, as after a major upgrade. */
+/** Whether a candidate has data that the group does not recognize, as after a major upgrade, or as a standby in a new group. */
+export const hasUnknownData = ({ replication }: Candidate): boolean =>
+  replication?.isStray === true || replication?.isForeign === true;
+
+/** Whether a detached candidate has no data, although another has data that the group does not recognize. */
 export const isEmptyBesideData = ({ replication }: Candidate, candidates: readonly Candidate[]): boolean =>
   replication?.role === 'detached' &&
   replication.isComplete !== true &&
   !hasData(replication) &&
-  candidates.some((other) => other.replication?.isStray === true);
+  candidates.some(hasUnknownData);
 
 /** The last known position of the active, or of the last one. */
 export function activePositionIn({ candidates }: GroupState, record: GroupRecord): ReportedPosition | undefined {

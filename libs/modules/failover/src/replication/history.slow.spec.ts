@@ -239,3 +239,18 @@ it('founds a group with empty databases as soon as they are enough to commit', a
   await stage.pass(1500);
   expect([await activeOf(stage), stage.acknowledged.length > 0]).toEqual(['a', true]);
 });
+
+it.each([
+  ['an empty database', 0, EXPIRY_MS],
+  ['one that is behind', 5, 500],
+])('forces a new group onto its most advanced standby, although %s answers first', async (_name, timeline, delayMs) => {
+  const stage = await withRunningPrimary({ isPrimary: false, timeline });
+  Object.assign(stage.node('b'), { timeline: 5, log: [-1], isDiskHung: true });
+  for (const id of 'ab') stage.launch(id);
+  await stage.pass(3000);
+  const forced = stage.failover.failover(GROUP, { acceptDataLoss: true });
+  await stage.pass(delayMs);
+  stage.node('b').isDiskHung = false;
+  await stage.pass(3000);
+  expect((await forced).to).toBe('b');
+});
