@@ -129,6 +129,7 @@ export class TestCorral {
       registry: registry && { ...registry, localCopy: undefined },
       shutdownTimeoutMs,
       shutdownStreamTimeoutMs,
+      startWaitMsMax: uses.startWaitMsMax,
     };
   }
 }

@@ -57,7 +57,8 @@ it.each([false, true])('a value that a handler reads at the start stays live (in
   const values = { host: 'old', isPaused: false, key: 'ok', mask: '[0-9]' };
   await corral.publish('shop/mailer', { mail: values });
   const imports = [
-    corral.module({ config: { namespace: 'shop', application: 'mailer' } }),
+    // A broker's message reaches its handler during a hook only when the hook has outlasted this limit.
+    corral.module({ config: { namespace: 'shop', application: 'mailer' }, startWaitMsMax: 10 }),
     CorralModule.forFeature([Mail]),
   ];
   const root = { module: class Root {}, imports, controllers: [Mailer] };
