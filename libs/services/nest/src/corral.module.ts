@@ -44,7 +44,7 @@ import { FirstToStopModule, GracefulShutdown } from './lifecycle/graceful-shutdo
 import { ProcessHealth } from './lifecycle/process-health.js';
 import { SettledStart } from './lifecycle/settled-start.js';
 import { ConsumerGate } from './microservices/consumer-gate.js';
-import { QueueLibraries } from './microservices/queue-libraries.js';
+import { QueueFactories, QueueLibraries } from './microservices/queue-libraries.js';
 import { SlowStart } from './lifecycle/slow-start.js';
 import { NameCollisions } from './names/name-collisions.js';
 import { ServiceRegistrar } from './registration/service-registrar.js';
@@ -70,6 +70,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     NameCollisions,
     JobMethods,
     KeyDeclarer,
+    QueueFactories,
     QueueLibraries,
     ServiceHttp,
     SettledStart,

@@ -47,11 +47,11 @@ interface GrpcServer {
 /** NestJS calls the hooks of this module last during a start, and first during a shutdown. */
 @Module({})
 export class FirstToStopModule implements OnApplicationBootstrap, OnModuleDestroy {
-  readonly starts: (() => void)[] = [];
+  readonly starts: (() => unknown)[] = [];
   readonly drains: (() => Promise<void>)[] = [];
 
-  onApplicationBootstrap(): void {
-    for (const started of this.starts) started();
+  async onApplicationBootstrap(): Promise<void> {
+    await Promise.all(this.starts.map((started) => started()));
   }
 
   async onModuleDestroy(): Promise<void> {
@@ -125,8 +125,8 @@ export class GracefulShutdown {
     if (adapter && beforeClose) adapter.beforeClose = () => this.drain().then(beforeClose);
   }
 
-  /** Calls the listener after the last `onApplicationBootstrap` hook. */
-  onStarted(listener: () => void): void {
+  /** Calls the listener after the last `onApplicationBootstrap` hook. The start waits for a promise that the listener returns. */
+  onStarted(listener: () => unknown): void {
     this.#firstToStop?.starts.push(listener);
   }
 
@@ -197,6 +197,7 @@ export class GracefulShutdown {
   async #drain(): Promise<void> {
     process.off('SIGTERM', this.#onSigterm);
     this.health.stopping();
+    this.gate.cancelJoins();
     const { activity, jobs, methods, registrar } = this;
     const { clock } = this.connection;
     const endsAtMs = clock.nowMs() + (this.options.shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS_DEFAULT);

@@ -66,8 +66,8 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
     this.#cancelTimer?.();
     this.shutdown.onStarted(() => {
       this.#hooks = 'ended';
-      this.gate.open();
       this.#restartTimer();
+      return this.gate.open();
     });
   }
 
@@ -95,7 +95,7 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
     this.explorer.onModuleInit();
     (this.calls as Partial<ServiceHttp>).onModuleInit?.();
     this.health.serving();
-    this.gate.open();
+    void this.gate.open();
     if (hasRolesOrJobs(this.discovery))
       log('warn', 'roles and jobs wait for the hooks of the application', {
         remedy: 'call app.init() or app.listen()',

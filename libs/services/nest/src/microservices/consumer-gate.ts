@@ -16,6 +16,7 @@ const BOOTSTRAP_MS_MAX = 20_000;
 export class ConsumerGate implements OnModuleInit, OnApplicationBootstrap {
   #isOpen = false;
   readonly #waiting: (() => void)[] = [];
+  readonly #joins: (() => unknown)[] = [];
   #cancelTimer: (() => void) | undefined;
 
   constructor(
@@ -36,10 +37,24 @@ export class ConsumerGate implements OnModuleInit, OnApplicationBootstrap {
     this.#openAfter(BOOTSTRAP_MS_MAX);
   }
 
-  open(): void {
+  /** Resolves when the consumers have joined their groups, as they would have before the hooks. */
+  async open(): Promise<void> {
     this.#isOpen = true;
     this.#cancelTimer?.();
     for (const pass of this.#waiting.splice(0)) pass();
+    await Promise.all(this.#joins.splice(0).map(async (join) => join()));
+  }
+
+  /**
+   * Calls `join` once the gate is open, and does not wait for that. A broker gives each member of a group its share of the messages, so a
+   * member that only held them would keep them from the replicas that are ready.
+   */
+  joinWhenOpen(join: () => unknown): unknown {
+    return this.#isOpen ? join() : void this.#joins.push(join);
+  }
+
+  cancelJoins(): void {
+    this.#joins.length = 0;
   }
 
   /** Returns a function that calls `action` once the gate is open. It is a proxy, because libraries read a handler's properties and length. */
@@ -57,7 +72,7 @@ export class ConsumerGate implements OnModuleInit, OnApplicationBootstrap {
     if (this.#isOpen || waitedMs === Infinity) return;
     this.#cancelTimer = this.connection.clock.background.after(waitedMs, () => {
       if (this.#waiting.length > 0) log('warn', 'taking messages before the hooks have ended', { waitedMs });
-      this.open();
+      void this.open();
     });
   }
 }

@@ -8,6 +8,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { EventEmitter } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { TestCorral } from '../../testing/index.js';
+import { GracefulShutdown } from '../lifecycle/graceful-shutdown.js';
 import { ConsumerGate } from './consumer-gate.js';
 
 let corral: TestCorral;
@@ -42,6 +43,41 @@ class ServerRMQ extends Backlog {
     await channel.consume();
     ready();
   }
+}
+
+class ServerKafka extends Backlog {
+  override listen(ready: () => void): void {
+    void this.bindEvents({ run: () => delay(20).then(() => note('joined')) }).then(ready);
+  }
+  async bindEvents(consumer: { run(): Promise<void> }): Promise<void> {
+    await consumer.run();
+  }
+}
+
+class ServerNats extends Backlog {
+  readonly options: { queue?: string } = {};
+
+  override listen(ready: () => void): void {
+    this.bindEvents();
+    ready();
+  }
+  bindEvents(): void {
+    note('subscribe');
+  }
+}
+
+class GroupOfNats extends ServerNats {
+  override readonly options = { queue: 'mailers' };
+}
+
+class ServerMqtt extends Backlog {
+  override listen(ready: () => void): void {
+    const client = { options: { clean: false }, handleMessage: (_packet: object, done: () => void) => done() };
+    this.bindEvents(client);
+    super.listen(ready);
+    client.handleMessage({ qos: 1 }, () => note('acknowledge'));
+  }
+  bindEvents(_client: object): void {}
 }
 
 @Controller()
@@ -80,6 +116,9 @@ afterEach(async () => {
 it.each([
   ['a transport', Backlog, ['open', 'message', 'closed']],
   ['RabbitMQ', ServerRMQ, ['open', 'consume', 'cancel tag', 'closed']],
+  ['Kafka', ServerKafka, ['open', 'joined', 'closed']],
+  ['a queue group of NATS', GroupOfNats, ['open', 'subscribe', 'closed']],
+  ['a persistent session of MQTT', ServerMqtt, ['open', 'message', 'acknowledge', 'closed']],
 ])('a hybrid application takes the waiting messages of %s only after its hooks', async (_name, Strategy, expected) => {
   const hybrid = await create();
   hybrid.connectMicroservice({ strategy: new Strategy() });
@@ -87,6 +126,21 @@ it.each([
   await hybrid.init();
   await hybrid.close();
   expect(steps).toEqual(expected);
+});
+
+it('a subscriber of NATS without a queue group misses no broadcast during its hooks', async () => {
+  const hybrid = await create();
+  hybrid.connectMicroservice({ strategy: new ServerNats() });
+  await hybrid.startAllMicroservices();
+  expect(steps).toEqual(['subscribe']);
+});
+
+it('a consumer that shuts down during its hooks never joins its group', async () => {
+  const hybrid = await create();
+  hybrid.connectMicroservice({ strategy: new GroupOfNats() });
+  await hybrid.startAllMicroservices();
+  await Promise.all([hybrid.init(), hybrid.get(GracefulShutdown).drain()]);
+  expect(steps).toEqual(['open']);
 });
 
 it('a hybrid application that never runs its hooks takes messages all the same', async () => {
@@ -124,6 +178,30 @@ it('a processor of BullMQ waits for the hooks, and keeps the parameter for its s
   }
   await (await create(ProcessorDecoratorService)).init();
   expect([length, steps]).toEqual([3, ['open', 'job']]);
+});
+
+/** Like the libraries, this factory starts the workers of `processors` while NestJS still creates providers. */
+function processors(): Provider[] {
+  type Options = { readonly processors?: ((() => void) | { callback(): void })[] };
+  const options: Options = { processors: [() => note('job'), { callback: () => note('job') }] };
+  const useFactory = (given: Options): object => {
+    for (const each of given.processors ?? []) (typeof each === 'function' ? each : each.callback)();
+    return {};
+  };
+  return [
+    { provide: 'shared options', useFactory: () => options },
+    { provide: 'options', inject: ['shared options'], useFactory: (shared: Options) => shared },
+    { provide: 'BullQueue_mails', inject: ['options'], useFactory },
+  ];
+}
+
+it.each([
+  ['wait for the hooks', '', ['open', 'job', 'job']],
+  ['take no job in a guest', 'true', ['open']],
+])('the workers of the option processors %s', async (_name, guest, expected) => {
+  jest.replaceProperty(process, 'env', { ...process.env, CORRAL_GUEST: guest });
+  await (await create(...processors())).init();
+  expect(steps).toEqual(expected);
 });
 
 function bull(): Provider {

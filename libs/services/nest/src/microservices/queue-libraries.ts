@@ -18,6 +18,11 @@ interface BullMqModule {
   readonly _workerClass?: { readonly prototype: { run(): Promise<void> } };
 }
 
+/** An entry of the option `processors` is a function, the path of a file that runs in a process of its own, or an object with one of them. */
+interface QueueOptions {
+  readonly processors?: readonly (Processor | string | { readonly callback?: Processor })[] | undefined;
+}
+
 interface BullMqQueue {
   readonly opts?: { readonly processors?: unknown };
   onApplicationShutdown?(this: object): Promise<void>;
@@ -51,15 +56,62 @@ export function wrapProcessors(discovery: DiscoveryService, wrap: (processor: Pr
   }
 }
 
+/** Bull and BullMQ give their queues the same tokens. */
+const isQueueToken = (token: unknown): boolean => typeof token === 'string' && token.startsWith('BullQueue_');
+
+/**
+ * The workers of the option `processors` begin in the factory of their queue. This provider must change that factory before NestJS calls
+ * it, so it may depend on nothing that waits for Corral's connection, and gets the gate later.
+ */
+@Injectable()
+export class QueueFactories {
+  #resolveGate!: (gate: ConsumerGate) => void;
+  readonly #gate = new Promise<ConsumerGate>((resolve) => (this.#resolveGate = resolve));
+
+  constructor(@Inject(ModulesContainer) modules: ModulesContainer) {
+    for (const provider of [...modules.values()].flatMap(({ providers }) => [...providers.values()])) {
+      if (!isQueueToken(provider.token) || !provider.isFactory) continue;
+      const create = provider.metatype as (...args: unknown[]) => unknown;
+      provider.metatype = (options?: QueueOptions, ...rest: unknown[]): unknown =>
+        create(
+          options?.processors === undefined ? options : { ...options, processors: this.#holdProcessors(options) },
+          ...rest,
+        );
+    }
+  }
+
+  attach(gate: ConsumerGate): void {
+    this.#resolveGate(gate);
+  }
+
+  #holdProcessors({ processors }: QueueOptions): QueueOptions['processors'] {
+    if (!mayConsume()) return void logIdle('processors');
+    // The wrapper is a proxy, because both libraries read a processor's number of parameters.
+    const hold = (processor: Processor): Processor =>
+      new Proxy(processor, {
+        apply: async (target, self, args): Promise<unknown> =>
+          Reflect.apply((await this.#gate).hold(target), self, args),
+      });
+    return processors?.map((each) => {
+      if (typeof each === 'function') return hold(each);
+      return typeof each === 'string' || each.callback === undefined
+        ? each
+        : { ...each, callback: hold(each.callback) };
+    });
+  }
+}
+
 @Injectable()
 export class QueueLibraries implements OnModuleInit {
   constructor(
     @Inject(ModulesContainer) modules: ModulesContainer,
+    @Inject(QueueFactories) factories: QueueFactories,
     @Inject(DiscoveryService) private readonly discovery: DiscoveryService,
     @Inject(ConsumerGate) private readonly gate: ConsumerGate,
   ) {
+    factories.attach(gate);
     if (mayConsume()) return;
-    // A worker of BullMQ begins to run in its constructor, so its class must change before the queues are created.
+    // The worker of a `@Processor` begins to run in its constructor, so its class must change before the hooks.
     for (const { metatype } of modules.values()) {
       const { _workerClass: worker, name } = metatype as BullMqModule;
       if (name === 'BullModule' && worker !== undefined) worker.prototype.run = async () => logIdle('BullMQ');
@@ -105,11 +157,10 @@ export class QueueLibraries implements OnModuleInit {
     return managers.flatMap((manager) => manager.getConnections?.() ?? []);
   }
 
-  /** Bull and BullMQ give their queues the same tokens. */
   #queues<Queue>(): Queue[] {
     return this.discovery
       .getProviders()
-      .filter(({ token }) => typeof token === 'string' && token.startsWith('BullQueue_'))
+      .filter(({ token }) => isQueueToken(token))
       .map(({ instance }) => Object(instance) as Queue);
   }
 

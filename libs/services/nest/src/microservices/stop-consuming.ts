@@ -35,14 +35,23 @@ interface MqttClient {
   on(event: 'message', listener: MqttListener): void;
 }
 
+interface KafkaConsumer {
+  run(options: unknown): unknown;
+}
+
 /** The fields of Nest's servers. A client is absent until its server listens. */
 interface Internals {
+  readonly options?: { readonly queue?: string };
+  bindEvents(client: unknown): unknown;
   setupChannel(channel: AmqpChannel, onListening: () => void): Promise<void>;
   readonly consumer?: { stop(): Promise<void> } | null;
   readonly subscriptions?: readonly { drain(): Promise<void> }[];
   readonly subClient?: RedisClient;
   readonly mqttClient?: MqttClient | null;
-  getHandlers(): ReadonlyMap<string, { readonly isEventHandler?: boolean }>;
+  getHandlers(): ReadonlyMap<
+    string,
+    { readonly isEventHandler?: boolean; readonly extras?: { readonly queue?: string } }
+  >;
   getRequestPattern(pattern: string): string;
 }
 
@@ -91,6 +100,37 @@ function rabbitMq(server: Internals, gate: ConsumerGate): StopConsuming {
   };
 }
 
+/** A consumer joins its group when it runs. It still subscribes at once, so that an unknown topic fails the start. */
+function kafka(server: Internals, gate: ConsumerGate): StopConsuming {
+  const bindEvents = server.bindEvents.bind(server);
+  server.bindEvents = (consumer: KafkaConsumer) => {
+    const run = consumer.run.bind(consumer);
+    consumer.run = async (options) => gate.joinWhenOpen(() => run(options));
+    return bindEvents(consumer);
+  };
+  return async () => server.consumer?.stop();
+}
+
+/** Without a queue group, each replica gets its own copy of a message, so it subscribes at once and misses none. */
+function nats(server: Internals, gate: ConsumerGate): StopConsuming {
+  const bindEvents = server.bindEvents.bind(server);
+  server.bindEvents = (client) => {
+    const isInGroup = [...server.getHandlers().values()].some(({ extras }) => extras?.queue ?? server.options?.queue);
+    return isInGroup ? gate.joinWhenOpen(() => bindEvents(client)) : bindEvents(client);
+  };
+  return () => Promise.all((server.subscriptions ?? []).map((each) => each.drain()));
+}
+
+/** The client acknowledges a message when `handleMessage` ends. Until then, a persistent session keeps it for the process after a failed start. */
+function mqtt(server: Internals, gate: ConsumerGate): StopConsuming {
+  const bindEvents = server.bindEvents.bind(server);
+  server.bindEvents = (client: MqttClient) => {
+    if (client.options.clean === false) client.handleMessage = gate.hold(client.handleMessage.bind(client));
+    return bindEvents(client);
+  };
+  return () => stopMqtt(server);
+}
+
 async function stopMqtt(server: Internals): Promise<void> {
   const client = server.mqttClient;
   if (client == null) return;
@@ -110,10 +150,10 @@ async function stopMqtt(server: Internals): Promise<void> {
 
 const BROKERS: Readonly<Record<string, (server: Internals, gate: ConsumerGate) => StopConsuming>> = {
   ServerRMQ: rabbitMq,
-  ServerKafka: (server) => async () => server.consumer?.stop(),
-  ServerNats: (server) => () => Promise.all((server.subscriptions ?? []).map((each) => each.drain())),
+  ServerKafka: kafka,
+  ServerNats: nats,
   ServerRedis: (server) => () => Promise.all([server.subClient?.unsubscribe(), server.subClient?.punsubscribe()]),
-  ServerMqtt: (server) => () => stopMqtt(server),
+  ServerMqtt: mqtt,
 };
 
 /** Returns `undefined` unless the server is one of Nest's for a broker. This function must be called before the server listens. */
