@@ -101,8 +101,10 @@ describeWith('with the real readers', [needs(PYTHON, '-c', 'import dotenv, yaml'
       ['# corral-dialect: node', ['dotenv']],
       ['# corral-dialect: python', ['python-dotenv']],
     ])('that begins with "%s" has the values that %j read', async (head, readers) => {
+      // Without a dialect, a dollar sign follows dotenv-expand instead of dotenv. `convert.spec.ts` has those cases.
+      const pieces = head.includes('corral-dialect') ? SYNTAX : SYNTAX.filter((piece) => !piece.includes('$'));
       const quoted = fc
-        .tuple(fc.constantFrom('', '"', "'"), textOf(SYNTAX))
+        .tuple(fc.constantFrom('', '"', "'"), textOf(pieces))
         .map(([quote, inner]) => quote + inner + quote);
       const accepted: { content: string; values: unknown }[] = [];
       for (const [i, raw] of fc.sample(quoted, COUNT / 2).entries()) {

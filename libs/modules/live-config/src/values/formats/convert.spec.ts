@@ -41,6 +41,18 @@ describe('a .env file', () => {
   });
 
   it.each([
+    ['P=pa\\$\\$w0rd', 'pa$$w0rd'],
+    ['P="\\$2b\\$10\\$abc"', '$2b$10$abc'],
+    ['A=a\\$b\nP=x:${A}@h', 'x:a$b@h'],
+    ["P='a\\$b'", 'a\\$b'],
+    ['HOST=db\nP=${REPLICA:-${HOST}}:5432', 'db:5432'],
+    ['HOST=db\nREPLICA=db2\nP=${REPLICA:-${HOST}}', 'db2'],
+    ['A={unencrypted}guest\nP=x:${A}@h', 'x:guest@h'],
+  ])('reads the escapes, defaults and marks of %j', async (text, expected) => {
+    expect(await valuesOf('env', text)).toMatchObject({ P: expected });
+  });
+
+  it.each([
     ['shell', { URL: 'pg://db:5432', DIR: 'D:\\new\\n"' }],
     ['python', { URL: 'pg://db:5432', DIR: 'D:\\new\n"' }],
     ['node', { URL: 'pg://${H}:${PORT:-5432}', DIR: 'D:\\\new\n\\"' }],

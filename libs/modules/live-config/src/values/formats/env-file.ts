@@ -105,7 +105,8 @@ const NAME = /[^\S\n]*(?:export[ \t]+)?([\w.-]+)([ \t]*=[ \t]*)/uy;
 /** One assignment as dotenv finds it, with its value as it is written. */
 const DOTENV =
   /[^\S\n]*(?:export\s+)?([\w.-]+)(?:[ \t]*=|:[ \t])([ \t]*(["'`])(?:\\\3|(?!\3)[^])*\3(?=[ \t]*(?:#.*)?(?:\n|$))|[^#\n]*)/uy;
-const REFERENCE = /\\?\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?::-([^${}]*))?\})/gu;
+/** An escaped dollar sign, or a reference whose default may hold other references. */
+const REFERENCE = /\\\$|\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?::-((?:[^{}]|(?<=\$)\{[^{}]*\})*))?\})/gu;
 const REST_OF_LINE = /[^\n]*\n?/uy;
 /** A value that goes on in the next line, of which dotenv keeps only the first. */
 const UNFINISHED = /^(["'`])(?!.*\1)|^-----BEGIN [^-]*-----$|^[{[]$|\s\\$/u;
@@ -147,15 +148,18 @@ export async function parseEnv(text: string, document: string): Promise<Record<s
 
 /**
  * Resolves the references that have a default, or that name another variable of the file, because an application expands only its file and
- * never its environment. Any other dollar sign stays text, because it may belong to a password or a template.
+ * never its environment. Any other dollar sign stays text, because it may belong to a password or a template. dotenv-expand makes its
+ * users write such a sign as `\$`.
  */
 function expandOwnReferences(text: string, names: ReadonlySet<string>, cursor: Cursor): string {
   return text.replaceAll(REFERENCE, (all, bare?: string, braced?: string, byDefault?: string) => {
-    const name = (bare ?? braced)!;
+    const name = bare ?? braced;
+    if (name === undefined) return '$';
     const isOwn = names.has(name) && (name !== cursor.name || cursor.values.has(name));
     if (!isOwn && byDefault === undefined) return all;
-    if (all.startsWith('\\')) return all.slice(1);
-    return cursor.expand(name, (value) => (isOwn && value !== '' ? value : (byDefault ?? '')));
+    return cursor.expand(name, (value) =>
+      isOwn && value !== '' ? value : expandOwnReferences(byDefault ?? '', names, cursor),
+    );
   });
 }
 
@@ -199,11 +203,12 @@ class Cursor implements EnvCursor {
   }
 
   expand(name: string, orElse: (value: string | undefined) => string | undefined): string {
-    const known = this.values.get(name);
+    const marked = this.values.get(name);
     // Only a whole value is encrypted or decrypted.
-    if (known !== undefined && (known.startsWith(ENCRYPT_MARK) || isEncrypted(known))) {
+    if (marked !== undefined && (marked.startsWith(ENCRYPT_MARK) || isEncrypted(marked))) {
       this.fail('it refers to a secret; write the whole value as a secret of its own');
     }
+    const known = marked?.startsWith(UNENCRYPTED_MARK) === true ? marked.slice(UNENCRYPTED_MARK.length) : marked;
     const value =
       orElse(known) ??
       this.fail('it refers to a variable that no earlier line sets; Corral does not read the environment');
