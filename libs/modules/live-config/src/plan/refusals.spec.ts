@@ -215,6 +215,18 @@ describe('with running replicas', () => {
     await stage.run(controller.stop());
   });
 
+  it('names the way to a string if a replica expects one, because --force would not help', async () => {
+    await publish('size: 1');
+    const validators = [
+      ({ values: all }: { values: object }) =>
+        'zip' in all ? [{ path: 'zip', message: 'Expected string, received number' }] : [],
+    ];
+    await stage.run(stage.subscribe(client, { instanceId: 'a', validators }).started());
+    await expect(publish('zip: 12345')).rejects.toThrow(
+      /received number; pass --type string, or quote the value in a file$/,
+    );
+  });
+
   it.each([
     ['rejected', ['failsIn: ab', 'failsIn: ab\nn: 1'], { failsIn: '' }],
     ['good', ['failsIn: x', 'failsIn: ab'], { failsIn: 'x' }],

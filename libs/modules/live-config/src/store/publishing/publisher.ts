@@ -42,6 +42,8 @@ const COLLECT_EVERY = 20;
 /** A list of proposals reads the warnings of each. */
 const PROPOSAL_WARNINGS_MAX = 20;
 const REJECTIONS_MAX = 3;
+/** A schema that declares no keys, as one of zod 3, tells only by its error that `12345` or `true` was meant as a string. */
+const WANTS_STRING = /expected string,? (?:but )?received (?:number|boolean|\d|true|false)/iu;
 
 export interface PublisherInputs extends AudienceSources {
   readonly policies: PolicyStore;
@@ -203,7 +205,10 @@ export class Publisher {
       const issues = rejected.slice(0, REJECTIONS_MAX).map(({ error, instanceId }) => {
         return { document: '*', path: '', message: `${instanceId} would reject ${error}`, profiles: [] };
       });
-      throw new ValidationError(issues, 'correct it, or release it with --force');
+      const remedy = rejected.some(({ error }) => WANTS_STRING.test(error))
+        ? 'pass --type string, or quote the value in a file'
+        : 'correct it, or release it with --force';
+      throw new ValidationError(issues, remedy);
     }
     const hasReplicas = accepted.length + unknown.length > 0;
     // The plan of a folder checks the names itself, because it knows which applications belong together.
