@@ -4,13 +4,13 @@ import { rmSync } from 'node:fs';
 import { closeTree } from '../../acls/change-acls.js';
 import { makeIdentity } from '../../acls/make-identity.js';
 import { CommandFailedError } from '../../command.js';
-import { nextAuthority } from '../authority.js';
 import { askState, isServing } from '../change-members.js';
 import { ClusterDirectory } from '../cluster-directory.js';
 import { changeRecord, CLUSTER_PATH, rolesOf } from '../cluster-store.js';
 import { type Cluster, type DirectClient, hostsOf } from '../cluster.js';
 import { directVariables, environmentFile } from '../environment.js';
 import { hexHashOf, listedHashIn } from '../operator-token.js';
+import { withNewAuthority, withoutEarlierAuthority } from '../rotation.js';
 import { acceptsToken } from './hosts.js';
 import type { OperatorDirectory } from './operator-directory.js';
 
@@ -23,22 +23,19 @@ const TOKEN_MS_MAX = 15_000;
 /** Begins a rotation unless one is under way, and waits until every host has a certificate of the new CA. */
 export function beginRotation(directory: OperatorDirectory): Promise<void> {
   return directory.connected(async (client, known) => {
-    const cluster = await changeRecord(client, known, async ({ record }) =>
-      record.authority.earlierCerts.length > 0
-        ? record
-        : { ...record, authority: await nextAuthority(record.authority) },
-    );
+    const cluster = await changeRecord(client, known, ({ record }) => withNewAuthority(record));
     await directory.update(cluster);
     await awaitRenewals(directory, cluster);
   });
 }
 
-/** Ends the trust in the earlier CA, once no host depends on it. */
+/** Ends the trust in the earlier CA, once no host or direct client depends on it. */
 export function finishRotation(directory: OperatorDirectory): Promise<void> {
   return directory.connected(async (client, known) => {
     const finished = await changeRecord(client, known, async (cluster) => {
+      const record = withoutEarlierAuthority(cluster.record);
       await awaitRenewals(directory, cluster);
-      return { ...cluster.record, authority: { ...cluster.record.authority, earlierCerts: [] } };
+      return record;
     });
     await directory.update(finished);
   });
