@@ -179,6 +179,8 @@ ensemble:
   # A member without data may have lost its disk, so it waits until the others elect a leader. If true, it votes once they have had
   # no leader for initLimitTicks, which can lose acknowledged writes. [db.autocreate]
   votesWithoutData: false
+  # If true, members without data never found an empty ensemble. A host of "corral cluster" sets it by itself. [corral.founded]
+  founded: false
   # Timeout for connecting to another member. [cnxTimeout]
   connectTimeoutMs: 5000
   # Heartbeat interval between Corral members; a member is dropped after 8 missed heartbeats. With -1, a silent leader is

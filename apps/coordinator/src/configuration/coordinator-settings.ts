@@ -164,6 +164,10 @@ export class CoordinatorSettings extends AuthenticationSettings {
   @FlagSetting({ zooCfg: 'db.autocreate', yaml: 'ensemble.votesWithoutData' })
   votesWithoutData = false;
 
+  /** On: the ensemble has served before, so members without data never found an empty one. A host of `corral cluster` sets it by itself. */
+  @FlagSetting({ zooCfg: 'corral.founded', yaml: 'ensemble.founded' })
+  isFounded = false;
+
   /** How long a connection to another member may take to come up. */
   @IntegerSetting({ zooCfg: 'cnxTimeout', yaml: 'ensemble.connectTimeoutMs' }, { min: 1, max: DAY_MS })
   peerConnectTimeoutMs = 5_000;

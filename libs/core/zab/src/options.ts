@@ -17,6 +17,8 @@ export interface ReplicaOptions {
   readonly configurations?: ConfigurationSource | undefined;
   /** Set if this member has discarded its data and reset its current epoch to 0. It then never takes itself for a member of a new ensemble. */
   readonly lostData?: LostData | undefined;
+  /** True if the ensemble is known to have had data, so that members without any never found a new one. */
+  readonly isFounded?: boolean | undefined;
   /** The last counter of an epoch, after which there is a new election. `COUNTER_MAX` by default. */
   readonly counterMax?: number | undefined;
 }

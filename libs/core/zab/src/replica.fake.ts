@@ -30,7 +30,7 @@ export function storedLog(logged: readonly Zxid[], applied = 0 as Zxid, start = 
 }
 
 export interface TestReplicaOptions extends Partial<
-  Pick<ReplicaOptions, 'config' | 'configurations' | 'counterMax' | 'lostData' | 'quorums'>
+  Pick<ReplicaOptions, 'config' | 'configurations' | 'counterMax' | 'isFounded' | 'lostData' | 'quorums'>
 > {
   readonly initLimit?: number;
   readonly votesWithoutData?: boolean;

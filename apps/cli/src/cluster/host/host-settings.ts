@@ -94,7 +94,7 @@ export function hostSettings(
   return mergeSettings(
     { ...member, platform },
     {
-      ensemble: { listenOnAllAddresses: !isLocal, standaloneEnabled: false },
+      ensemble: { listenOnAllAddresses: !isLocal, standaloneEnabled: false, founded: cluster.isFounded },
       platform: { enabled: true, auth: { storedTokens: true } },
     },
   );

@@ -162,6 +162,7 @@ function ensembleOptions(
     replica: {
       serverId,
       lostData,
+      isFounded: config.isFounded,
       quorums: quorumsOf(servers),
       observers: serverIdsOf(servers, 'observer'),
       timing: timingOf({

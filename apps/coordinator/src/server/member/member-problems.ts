@@ -64,7 +64,7 @@ function reasonsNotToServe({ nowMs, snapshotFailedAtMs, status }: MemberConditio
     {
       cause: 'It has no data, and does not count towards a quorum until the others have elected a leader',
       remedy:
-        'start the members that are down; if their data is lost, see docs/reference/ensembles.md#replace-a-members-disk',
+        'mount its data, or start the members that are down; if their data is lost, see docs/reference/ensembles.md#replace-a-members-disk',
     },
   ];
 }

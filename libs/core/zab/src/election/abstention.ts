@@ -19,6 +19,7 @@ interface AbstentionOptions {
   readonly serverId: ServerId;
   readonly timing: { readonly abstainTicks: number };
   readonly lostData?: LostData | undefined;
+  readonly isFounded?: boolean | undefined;
 }
 
 /**
@@ -36,7 +37,7 @@ export class Abstention {
   readonly #epochs: ReplicaEpochs;
   readonly #lost: LostData | undefined;
   #ticksLeft: number;
-  #othersHaveData = false;
+  #othersHaveData: boolean;
   /** The newest log of all participants, once it is known. */
   #newestOfAll: LogEnd | undefined;
   /** The latest vote of each other participant. */
@@ -48,12 +49,17 @@ export class Abstention {
   /** The members that have sent a notification on their current connection. The first one can be old: Apache members repeat it. */
   readonly #heard = new Set<ServerId>();
 
-  constructor({ serverId, timing, lostData }: AbstentionOptions, quorums: QuorumVerifier, epochs: ReplicaEpochs) {
+  constructor(
+    { serverId, timing, lostData, isFounded = false }: AbstentionOptions,
+    quorums: QuorumVerifier,
+    epochs: ReplicaEpochs,
+  ) {
     this.#serverId = serverId;
     this.#quorums = quorums;
     this.#epochs = epochs;
     this.#ticksLeft = timing.abstainTicks;
     this.#lost = lostData;
+    this.#othersHaveData = isFounded;
   }
 
   /** Whether this member has no data in an ensemble that has some. */

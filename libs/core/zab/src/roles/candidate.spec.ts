@@ -323,6 +323,22 @@ describe('a candidate without data, among members that have data,', () => {
     expect(member.state).toBe('looking/election/null');
   });
 
+  it('waits for the member with data, if it knows that the ensemble is founded', () => {
+    const member = new TestReplica(2, undefined, undefined, { isFounded: true });
+    for (const from of [1, 1]) member.receiveVote(from, 'looking', 1, voteFor(2));
+    member.ticks(20);
+    expect(member.state).toBe('looking/election/null');
+    member.replica.peerConnected(id(3));
+    for (const round of [1, 2]) member.receiveVote(3, 'looking', round, newest);
+    expect(member.state).toBe('following/discovery/3');
+  });
+
+  it('does not lead alone, if it knows that the ensemble is founded', () => {
+    const member = new TestReplica(1, undefined, undefined, { isFounded: true, quorums: majorityQuorums([id(1)]) });
+    member.ticks(500);
+    expect(member.state).toBe('looking/election/null');
+  });
+
   it('votes once they have elected no leader within initLimit, if the operator allows it', () => {
     const member = new TestReplica(1, undefined, undefined, { votesWithoutData: true });
     member.replica.peerConnected(id(3));
