@@ -1,5 +1,6 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { PROXY_SOCKET } from '../process/splice.js';
 import { type MessageReader, type MessageSink, readMessages } from './message-reader.js';
 import type { Target } from './route.js';
 
@@ -28,8 +29,10 @@ export class Link {
 
   constructor(readonly target: Target) {
     const { host, isTls, port } = target;
-    const options = { host, port, noDelay: true, servername: isIP(host) === 0 ? host : '' };
+    const options = { host, port, servername: isIP(host) === 0 ? host : '' };
     const socket = (this.socket = isTls ? connectTls(options) : connect(options));
+    // The program's own keep-alive reaches only the listener. Node.js 20 ignores these two as options of a TLS connection.
+    socket.setNoDelay(true).setKeepAlive(true, PROXY_SOCKET.keepAliveInitialDelay);
     let failure: Error | undefined;
     const reader = (this.#reader = readMessages('RESPONSE', {
       onHead: (head) => this.user?.onHead(head) ?? false,

@@ -43,8 +43,9 @@ const METHODS = HTTPParser.methods;
 METHODS.push('QUERY');
 
 const HOP_BY_HOP = new Set(
-  'connection keep-alive proxy-connection upgrade http2-settings te trailer expect transfer-encoding'.split(' '),
+  'connection keep-alive proxy-connection upgrade http2-settings te trailer expect'.split(' '),
 );
+const FRAMING = new Set(['content-length', 'transfer-encoding']);
 const READ = new Set('accept content-length content-type expect host transfer-encoding upgrade'.split(' '));
 /** Java's client offers HTTP/2 with an ordinary request, and Apache's offers TLS. As an upgrade, that would tie it to one instance. */
 const IGNORED_OFFER = /^(?:h2c|TLS\/)/i;
@@ -59,23 +60,29 @@ export function readMessages(type: 'REQUEST' | 'RESPONSE', sink: MessageSink): M
   parser[HTTPParser.kOnHeadersComplete] = (info): number => {
     const { headers, statusCode: status = 0, statusMessage: statusText = '', url = '' } = info;
     const fields: Record<string, string | undefined> = {};
-    let [lines, lengthCount] = ['', 0];
+    let [lines, isAmbiguous] = ['', false];
     for (let i = 0; i < headers.length; i += 2) {
       const name = headers[i]!.toLowerCase();
-      if (name === 'content-length' || name === 'transfer-encoding') lengthCount += 1;
+      // An application that copies the headers of another message repeats those that its server adds, and clients accept that.
+      if (FRAMING.has(name)) isAmbiguous ||= (fields[name] ?? headers[i + 1]) !== headers[i + 1];
       if (READ.has(name)) fields[name] = headers[i + 1];
-      if (!HOP_BY_HOP.has(name)) lines += `${headers[i]}: ${headers[i + 1]}\r\n`;
+      if (!HOP_BY_HOP.has(name) && !FRAMING.has(name)) lines += `${headers[i]}: ${headers[i + 1]}\r\n`;
     }
     const encoding = fields['transfer-encoding']?.toLowerCase();
     const isChunked = encoding === 'chunked';
     const isHttp10 = info.versionMinor === 0;
-    if (lengthCount > 1 || (encoding !== undefined && (!isChunked || isHttp10))) stop = new Error(AMBIGUOUS);
+    const hasBoth = isChunked && fields['content-length'] !== undefined;
+    isAmbiguous ||= (hasBoth && type === 'REQUEST') || (encoding !== undefined && (!isChunked || isHttp10));
+    if (isAmbiguous) stop = new Error(AMBIGUOUS);
+    // The chunks of an answer override its length (RFC 9112, section 6.3). Its connection is not trusted with another answer.
+    if (hasBoth) fields['content-length'] = undefined;
+    if (fields['content-length'] !== undefined) lines += `Content-Length: ${fields['content-length']}\r\n`;
     isHidden = stop !== undefined || (status >= 100 && status < 200 && status !== 101);
     if (isHidden) return stop === undefined ? SKIP_BODY : STOP;
     const hasBody = isChunked || Number(fields['content-length'] ?? 0) > 0;
     const isOffer = info.upgrade && !hasBody && !IGNORED_OFFER.test(fields['upgrade'] ?? 'h2c');
     const isUpgrade = type === 'REQUEST' ? isOffer : status === 101;
-    const [method, keepsAlive] = [METHODS[info.method] ?? '', info.shouldKeepAlive];
+    const [method, keepsAlive] = [METHODS[info.method] ?? '', info.shouldKeepAlive && !hasBoth];
     const head = { method, url, status, statusText, lines, fields, isChunked, isHttp10, isUpgrade, keepsAlive };
     // The parser takes every offer for an upgrade, and would not read its chunks.
     Object.assign(parser, { isChunked });

@@ -11,9 +11,13 @@ import http2 from 'node:http2';
 import net, { type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Link } from './instance-links.js';
 import type { Route } from './route.js';
 import { tunnel } from './tunnel.js';
 import { Upstreams } from './upstreams.js';
+
+const CHUNKED = 'Transfer-Encoding: chunked\r\n';
+const OK_IN_CHUNKS = '2\r\nok\r\n0\r\n\r\n';
 
 let corral: TestCorral;
 let upstreams: Upstreams;
@@ -154,6 +158,25 @@ describe('an HTTP request through an upstream', () => {
     await call(port);
     expect(await call(port, { method })).toMatch(/^200 /);
     expect(await call(port, { method: 'POST' })).toBe('200 next');
+  });
+
+  it.each([
+    ['repeats its encoding, as Tomcat does', `${CHUNKED}${CHUNKED}\r\n${OK_IN_CHUNKS}`, /^200 ok$/],
+    ['repeats its length', 'Content-Length: 2\r\ncontent-length: 2\r\n\r\nok', /^200 ok$/],
+    ['has a length beside its chunks', `Content-Length: 9\r\n${CHUNKED}\r\n${OK_IN_CHUNKS}`, /^200 ok$/],
+    ['has two lengths', 'Content-Length: 1\r\nContent-Length: 2\r\n\r\nok', /^502 /],
+    ['has two encodings', `Transfer-Encoding: gzip\r\n${CHUNKED}\r\n${OK_IN_CHUNKS}`, /^502 /],
+  ])('gets one framing or an error if the answer %s', async (_name, rest, outcome) => {
+    const server = net.createServer((socket) => socket.once('data', () => socket.end(`HTTP/1.1 200 OK\r\n${rest}`)));
+    expect(await call(await upstreamOf(server))).toMatch(outcome);
+  });
+
+  it.each([false, true])('has TCP keep-alive and no delay on its way to the instance, with TLS: %s', async (isTls) => {
+    const port = await listen(net.createServer());
+    const spies = [jest.spyOn(net.Socket.prototype, 'setKeepAlive'), jest.spyOn(net.Socket.prototype, 'setNoDelay')];
+    ends.push(() => jest.restoreAllMocks());
+    new Link({ host: '127.0.0.1', port, isTls, id: undefined }).socket.destroy();
+    expect(spies.map(({ mock }) => mock.calls)).toEqual([[[true, 30_000]], [[true]]]);
   });
 
   it('keeps the bytes of header values', async () => {
