@@ -2,6 +2,7 @@
 import { beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { FailoverGroup } from '@corral/failover';
 import { ConfigStore, publish, type PublishDocumentOptions } from '@corral/live-config';
+import { UnhealthyStatusError } from '@corral/probes';
 import { Mutex } from '@corral/recipes';
 import { Registry } from '@corral/registry';
 import { once } from 'node:events';
@@ -211,6 +212,20 @@ describe.each(VIAS)('corral run through the %s', (via) => {
       seen.push(...(await statuses()));
     }
     expect(seen.join().replaceAll('a ', '')).toBe('UP,UP,UP,UP,UP,DOWN,DOWN,UP');
+  });
+
+  it('neither fails a check at the status 429, nor ends its failure', async () => {
+    serve(via, 'a', '--check-interval 1000');
+    await registered('a UP');
+    const seen: string[] = [];
+    for (const status of [429, 503, 429, 200]) {
+      stage.listeners.set(PORTS.a, () => {
+        if (status !== 200) throw new UnhealthyStatusError('a', status);
+      });
+      await stage.pass(10_000);
+      seen.push(...(await statuses()));
+    }
+    expect(seen).toEqual(['a UP', 'a DOWN', 'a DOWN', 'a UP']);
   });
 
   it('drains for --drain before it signals the process, unless it is signalled again', async () => {

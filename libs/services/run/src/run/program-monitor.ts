@@ -48,6 +48,7 @@ export class ProgramMonitor {
   readonly #listener: HealthListener;
   readonly #activity: () => InstanceActivity | undefined;
   #monitoring: AbortController | undefined;
+  #isInService = false;
 
   constructor(
     registrar: Registrar | undefined,
@@ -69,6 +70,11 @@ export class ProgramMonitor {
     this.#clock = host.clock;
     this.#logger = logger;
     this.#activity = () => activityOf({ host, instance });
+  }
+
+  /** Whether the process has passed its check, and has not turned unhealthy, drained or exited since. */
+  get isInService(): boolean {
+    return this.#isInService;
   }
 
   /** Registers the process as soon as it is healthy. Resolves after the first check and, if that check passed, after the registration. */
@@ -112,6 +118,7 @@ export class ProgramMonitor {
   #stopMonitoring(): void {
     this.#monitoring?.abort();
     this.#monitoring = undefined;
+    this.#isInService = false;
     this.#listener.onHealth(false);
   }
 
@@ -126,7 +133,8 @@ export class ProgramMonitor {
       const before = state?.health;
       if (state !== undefined) state = stepHealth(state, error === undefined, THRESHOLDS);
       else if (error === undefined) state = { health: 'passing', against: 0 };
-      this.#listener.onHealth(error === undefined && state?.health === 'passing');
+      this.#isInService = state?.health === 'passing';
+      this.#listener.onHealth(error === undefined && this.#isInService);
       if (state?.health === before || this.#registrar === undefined) onChecked();
       else void this.#registrar.set(error === undefined ? 'UP' : 'DOWN', error).then(onChecked);
       if (state?.health !== before && error !== undefined) this.#logger('warn', 'the health check fails', { error });

@@ -2,7 +2,7 @@ import type { ConfigSubscriptionHandle } from '@corral/api';
 import { TrafficMeter } from '@corral/api/internal';
 import { uuidFrom } from '@corral/client/internal';
 import { messageOf } from '@corral/primitives';
-import type { Probe } from '@corral/probes';
+import { type Probe, UnhealthyStatusError } from '@corral/probes';
 import { newIncarnation } from '@corral/recipes/internal';
 import { Stagger } from '@corral/sdk/internal';
 import { endsWithin, type HostClock, pauseUnlessAborted } from '@corral/timing';
@@ -43,6 +43,7 @@ export class Run {
   readonly #traffic = new TrafficMeter(() => this.#clock.nowMs());
   #registrar: Registrar | undefined;
   #discovery: Discovery | undefined;
+  #monitor: ProgramMonitor | undefined;
   #program: Program | undefined;
   #delivery: Delivery | undefined;
   #subscription: ConfigSubscriptionHandle | undefined;
@@ -55,8 +56,8 @@ export class Run {
 
   constructor(options: RunOptions) {
     const { check, companions = [] } = options;
-    const counted: Probe | undefined = check && ((signal) => check(signal).then(() => void (this.#checkCount += 1)));
-    this.#options = { ...options, check: withCompanions(counted, companions) };
+    const own: Probe | undefined = check && ((signal) => this.#check(check, signal));
+    this.#options = { ...options, check: withCompanions(own, companions) };
     this.#isServer = (options.check ?? options.instance) !== undefined;
     this.#incarnation = options.incarnation ?? this.#newIncarnation();
     this.#staleness = new StalenessLog(options.logger);
@@ -188,14 +189,15 @@ export class Run {
           logger(level, message, { service, id, address, port, ...fields });
         },
       });
+    this.#monitor =
+      (instance ?? config) &&
+      new ProgramMonitor(this.#registrar, options, {
+        onHealth: (isHealthy) => this.#setHealthy(isHealthy),
+        onUnhealthy: (error) => void this.#blameCandidate(`the health check fails (${error})`),
+      });
     const program = (this.#program = new Program({
       options,
-      monitor:
-        (instance ?? config) &&
-        new ProgramMonitor(this.#registrar, options, {
-          onHealth: (isHealthy) => this.#setHealthy(isHealthy),
-          onUnhealthy: (error) => void this.#blameCandidate(`the health check fails (${error})`),
-        }),
+      monitor: this.#monitor,
       isServer: this.#isServer,
       sharesTerminal: this.#sharesTerminal,
       keepsOutput: !once && (config !== undefined || options.files.length > 0),
@@ -221,6 +223,17 @@ export class Run {
       drained: this.#drained.signal,
     });
     return delivery;
+  }
+
+  /** A rate limiter refuses the checks of all replicas at once, so the status 429 takes none out of service, as with a platform's probes. */
+  async #check(check: Probe, signal: AbortSignal): Promise<void> {
+    try {
+      await check(signal);
+      this.#checkCount += 1;
+    } catch (error) {
+      const isRateLimited = error instanceof UnhealthyStatusError && error.status === 429;
+      if (!isRateLimited || this.#monitor?.isInService !== true) throw error;
+    }
   }
 
   #setHealthy(isHealthy: boolean): void {
