@@ -48,7 +48,8 @@ export async function withPlatform<T>(
       throw new UsageError(error.message, { cause: error });
     const problem = error instanceof ProblemError ? error : remoteProblem(error);
     if (problem === undefined) throw error;
-    throw new CommandFailedError(inWords(problem, token !== undefined, options.chosenContext?.name), {
+    const message = await explainOlderPlatform(problem.cause);
+    throw new CommandFailedError(message ?? inWords(problem, token !== undefined, options.chosenContext?.name), {
       cause: problem,
     });
   } finally {
@@ -73,6 +74,23 @@ export function tokenOf(options: PlatformOptions): string | (() => string) | und
     throw new CommandFailedError(`failed to read the file of ${source}; it must be a text file with the token`);
   }
 }
+
+/**
+ * A platform of the previous release serves most commands, but lacks the routes and fields that are new. It reports those as a mistake in
+ * the request, which the user cannot correct.
+ */
+async function explainOlderPlatform(cause: unknown): Promise<string | undefined> {
+  if (!(cause instanceof PlatformProblemError) || cause.version === undefined) return undefined;
+  const { errors, reason } = cause.problem;
+  const field = errors?.find(({ message }) => message.startsWith('does not exist'))?.field;
+  if (reason !== 'no-route' && field === undefined) return undefined;
+  const { CORRAL_VERSION } = await import('@corral/coordinator');
+  if (minorOf(cause.version).localeCompare(minorOf(CORRAL_VERSION), 'en', { numeric: true }) >= 0) return undefined;
+  const lacked = field === undefined ? 'this command' : `the field ${field}`;
+  return `the platform at ${cause.url} runs Corral ${cause.version}, which lacks ${lacked}; install ${CORRAL_VERSION} on its hosts first, or use the CLI of ${cause.version}`;
+}
+
+const minorOf = (version: string): string => version.split('.', 2).join('.');
 
 function inWords(
   { cause, extras, kind, message }: ProblemError,

@@ -31,6 +31,8 @@ export class PlatformProblemError extends PlatformError {
     readonly problem: Problem,
     /** The pause that the platform asks for in its `Retry-After` header. */
     readonly retryAfterMs?: number,
+    /** The release of Corral that the platform runs. */
+    readonly version?: string,
   ) {
     super(problem.detail);
     this.kind = problem.type.replace('urn:corral:problem:', '') as KindOf<Problem['type']>;

@@ -8,10 +8,11 @@ import { PlatformTooOldError } from './errors.js';
 /** The oldest release whose platforms this client works with. */
 const VERSION_MIN = '0.6.0';
 
-/** An answer without the header may be a proxy's, so it passes. @throws PlatformTooOldError */
-export function checkVersion(url: string, response: IncomingMessage): void {
+/** Returns the platform's version. An answer without the header may be a proxy's, so it passes. @throws PlatformTooOldError */
+export function checkVersion(url: string, response: IncomingMessage): string | undefined {
   const version = response.headers['x-corral-version'];
-  if (typeof version !== 'string' || version.localeCompare(VERSION_MIN, 'en', { numeric: true }) >= 0) return;
+  if (typeof version !== 'string') return undefined;
+  if (version.localeCompare(VERSION_MIN, 'en', { numeric: true }) >= 0) return version;
   response.destroy();
   throw new PlatformTooOldError(url, version, VERSION_MIN);
 }
