@@ -163,7 +163,7 @@ spec:
             weight: 100
       containers:
         - name: platform
-          image: corral:0.6.0
+          image: corral:0.7.0
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -238,7 +238,7 @@ spec:
             topologyKey: kubernetes.io/hostname
       containers:
         - name: member
-          image: corral:0.6.0
+          image: corral:0.7.0
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -322,7 +322,7 @@ spec:
           restartPolicy: Never
           containers:
             - name: backup
-              image: corral:0.6.0
+              image: corral:0.7.0
               securityContext:
                 readOnlyRootFilesystem: true
                 allowPrivilegeEscalation: false

@@ -1,4 +1,4 @@
-image: corral:0.6.0
+image: corral:0.7.0
 
 # An odd number. docs/reference/chart.md says how to change it while the members serve.
 members: 3
