@@ -37,8 +37,8 @@ export interface DirectClient {
   /** The hosts in the client's file `env`, which are all that it knows when it starts. */
   readonly hosts: readonly string[];
   readonly installedAt?: string | undefined;
-  /** This is true from the beginning of a rotation of the CA until the client's directory is written again. */
-  readonly hasEarlierCa?: boolean | undefined;
+  /** The generation of the CA that signed the client's certificate. Corral 0.6.0 did not record it. */
+  readonly caGeneration?: number | undefined;
   readonly config: readonly string[];
   readonly failover: readonly string[];
   readonly sharding: readonly string[];

@@ -109,9 +109,10 @@ export function writeClient(
   access: ClientAccess,
   installedAt: string | undefined,
 ): Promise<string> {
-  return changeClient(directory, name, (before, hosts) => ({
+  return changeClient(directory, name, (before, cluster) => ({
     name,
-    hosts,
+    hosts: hostsOf(cluster),
+    caGeneration: cluster.record.authority.generation,
     installedAt: installedAt ?? before?.installedAt,
     identity: before?.identity ?? makeIdentity(name),
     config: access.config ?? before?.config ?? [],
@@ -140,13 +141,13 @@ export async function deleteClient(directory: OperatorDirectory, name: string): 
 function changeClient(
   directory: OperatorDirectory,
   name: string,
-  change: (before: DirectClient | undefined, hosts: readonly string[]) => DirectClient | undefined,
+  change: (before: DirectClient | undefined, cluster: Cluster) => DirectClient | undefined,
 ): Promise<Cluster> {
   return directory.connected((client, known) =>
     changeRecord(client, known, async (cluster) => {
       const { clients } = cluster.record;
       const before = clients.find((each) => each.name === name);
-      const after = change(before, hostsOf(cluster));
+      const after = change(before, cluster);
       const record = {
         ...cluster.record,
         clients: [...clients.filter((each) => each !== before), ...(after ? [after] : [])],
