@@ -39,9 +39,9 @@ export function inWords(error: unknown): unknown {
   }
   if (error instanceof NoAuthError) {
     // A wrong password is no error when a client connects.
-    return new CommandFailedError(`${error.message}; check the credentials of --auth-file or CORRAL_AUTH`, {
-      cause: error,
-    });
+    const remedy =
+      'check the credentials of --auth-file or CORRAL_AUTH. If they are right, no role grants this path: an admin applies the roles with "corral acl close", once for each root, and lists other trees under "paths"';
+    return new CommandFailedError(`${error.message}; ${remedy}`, { cause: error });
   }
   if (error instanceof TlsError) return new CommandFailedError(tlsMessageOf(error, TLS_FLAGS), { cause: error });
   // Its package is slow to load, and few commands need it.
