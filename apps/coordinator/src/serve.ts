@@ -11,6 +11,7 @@ import { refuseOpenPorts } from './configuration/open-ports.js';
 import { scrapeMember } from './metrics/scrape-member.js';
 import { CoordinatorServer } from './server/coordinator-server.js';
 import type { Coordinator } from './server/coordinator.js';
+import { refuseDataOfOtherUser } from './server/files/data-owner.js';
 import { recordVolumes, refuseLostVolume } from './server/files/data-volumes.js';
 import { localHostOf, placeOf } from './server/ports/listen-with-retry.js';
 import type { OpenTokens } from './server/security/authentication-options.js';
@@ -56,6 +57,7 @@ export async function serve(
   const loaded = await loadConfiguration(file);
   refuseOpenPorts(loaded.config, process.env);
   refuseLostVolume(loaded.config);
+  refuseDataOfOtherUser(loaded.config.dataDirectory);
   const startCompanion = await prepareCompanion?.(loaded.config);
   const lines = stdoutLineLogger(loaded.config.logLevel);
   const log = lines.component('corral');

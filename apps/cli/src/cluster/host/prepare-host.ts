@@ -1,6 +1,11 @@
 import { Client } from '@corral/client';
 import { isCurrent } from '@corral/client/internal';
-import { MEMBER_CERTIFICATE_NAME, type StartCompanion, stdoutLineLogger } from '@corral/coordinator';
+import {
+  MEMBER_CERTIFICATE_NAME,
+  refuseDataOfOtherUser,
+  type StartCompanion,
+  stdoutLineLogger,
+} from '@corral/coordinator';
 import { describeError, type Logger } from '@corral/primitives';
 import { endsWithin, HostClock, pauseUnlessAborted } from '@corral/timing';
 import { execFile } from 'node:child_process';
@@ -35,6 +40,8 @@ export async function prepareHost(path: string): Promise<PreparedHost> {
     'host.json',
     'name a zoo.cfg, a corral.yaml, or a directory that "corral cluster" has written below hosts/',
   );
+  // The server checks this too, but only after the files below have been replaced.
+  refuseDataOfOtherUser(directory.pathOf('data'));
   const cluster = directory.readCluster();
   const { backup, overrides } = parseOwnSettings(
     directory.pathOf('settings.yaml'),

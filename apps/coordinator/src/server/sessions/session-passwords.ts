@@ -84,14 +84,14 @@ function createSecret(path: string): Buffer {
   return secret;
 }
 
-const FILE = 'next-session-id';
+export const SESSION_ID_FILE = 'next-session-id';
 
 /** Keeps the reserved session ids of a member in its data directory. */
 export class SessionIdFile implements SessionIdStore {
   readonly #path: string;
 
   constructor(directory: string) {
-    this.#path = join(directory, FILE);
+    this.#path = join(directory, SESSION_ID_FILE);
   }
 
   /** @throws StartFailedError if the file is invalid. */
