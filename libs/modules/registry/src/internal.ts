@@ -129,7 +129,8 @@ export {
   REGISTRY_OPTIONS,
 } from './option-names.js';
 export { attemptHttp, CONNECT_MS_MAX, MISDIRECTED } from './pool/attempt-http.js';
-export { type InstanceSource, ViewPool } from './pool/instance-pool.js';
+export { ViewPool } from './pool/instance-pool.js';
+export type { InstanceSource } from './pool/rejoining-source.js';
 export { SharedPools } from './pool/shared-pools.js';
 export {
   type Attempt,

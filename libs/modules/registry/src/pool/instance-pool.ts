@@ -16,9 +16,9 @@ import { limits } from '../instance/limits.js';
 import { namedPort, portFor } from '../instance/named-ports.js';
 import { checkOptionNames, POOL_CALL_OPTIONS } from '../option-names.js';
 import type { CallOutcome, CallTarget, InstancePool, PickedInstance, PickOptions, PoolCallOptions } from '../types.js';
-import type { ServiceView } from '../watch/service-view.js';
 import { attemptHttp } from './attempt-http.js';
 import { urlOf } from './http.js';
+import { type InstanceSource, RejoiningSource } from './rejoining-source.js';
 import { CALL_TIMEOUT_MS_DEFAULT, type MakeAttempt, RetryBudget, tryInstances } from './try-instances.js';
 
 /** What all pools of a registry share. */
@@ -30,11 +30,6 @@ export interface PoolParts {
   /** The region of the consumer. */
   readonly region?: string | undefined;
   readonly reach: Reach;
-}
-
-/** Where a pool gets its instances from. `instances` must be a new array after each change, because the pool caches by its identity. */
-export interface InstanceSource extends Pick<ServiceView, 'close' | 'instances' | 'isStale' | 'ready' | 'service'> {
-  onChange(listener: () => void): () => void;
 }
 
 /** A pool over a view: works out the candidates when something changes, and leaves each choice to the balancer. */
@@ -82,7 +77,7 @@ export class ViewPool implements InstancePool {
     this.#caller = caller;
     this.#reach = parts.reach;
     const { closed, random, region, timers } = parts;
-    this.#view = view;
+    this.#view = new RejoiningSource(view, timers);
     this.#filter = options.filter;
     this.#portName = options.portName;
     this.#timers = timers;
