@@ -2670,7 +2670,12 @@ export interface components {
       }[];
     };
     readonly ServiceCounts: {
-      readonly services: readonly { readonly service: string; readonly healthy: number; readonly instances: number }[];
+      readonly services: readonly {
+        readonly service: string;
+        readonly healthy: number;
+        readonly instances: number;
+        readonly localOnly?: number;
+      }[];
     };
     readonly ServiceList: { readonly services: readonly string[] };
     readonly ServiceSummaries: {

@@ -54,6 +54,9 @@ export const service: DefineCommand = (group) => {
   defineAvailability(group);
 };
 
+const LOCAL_ONLY =
+  "the address is loopback, so other hosts, DNS, xDS, Consul's API and healthy=true do not get it; register an address of the network";
+
 function defineList(group: Command): void {
   viaPlatform(group.command('list'))
     .summary('list services with their healthy instances')
@@ -63,12 +66,17 @@ function defineList(group: Command): void {
     .addHelpText('after', notes({ examples: ['corral service list'] }))
     .action(async (options) => {
       const { services } = await withRegistry(options, (registry) => registry.counts({ ...filterOf(options) }));
-      await show(options, services, () =>
-        tableOf([
+      await show(options, services, () => [
+        ...tableOf([
           ['service', 'healthy', 'instances'],
-          ...services.map((row) => [row.service, String(row.healthy), String(row.instances)]),
+          ...services.map(({ healthy, instances, localOnly, service }) => [
+            service,
+            localOnly === undefined ? String(healthy) : `${healthy} (${localOnly} local only)`,
+            String(instances),
+          ]),
         ]),
-      );
+        ...(services.some(({ localOnly }) => localOnly !== undefined) ? ['', `local only: ${LOCAL_ONLY}`] : []),
+      ]);
     });
 }
 
@@ -87,9 +95,10 @@ function defineStatus(group: Command): void {
       }),
     )
     .action(async (name, options) => {
-      const [all, called] = await withRegistry(options, (registry) =>
+      const [all, offered, called] = await withRegistry(options, (registry) =>
         Promise.all([
           registry.instances({ service: name }, { isObserver: true }),
+          registry.instances({ service: name, healthy: true }, { isObserver: true }),
           // The instances are still worth showing if the callers cannot be asked, as during an outage.
           options.output === 'table'
             ? withinTimeout(
@@ -106,7 +115,14 @@ function defineStatus(group: Command): void {
       }
       const instances = matching(all, filterOf(options));
       if (instances.length === 0) throw new CommandFailedError(`no instance of ${name} matches --tag and --metadata`);
-      const problems = [...instances.flatMap(problemsOf), ...setAsideLines(called?.callers ?? [])];
+      const localOnly = instances.filter(
+        (each) => takesWork(each) && isLoopback(each.address) && !offered.some(({ id }) => id === each.id),
+      );
+      const problems = [
+        ...instances.flatMap(problemsOf),
+        ...localOnly.map(({ id }) => `${withoutControls(id)} is local only: ${LOCAL_ONLY}`),
+        ...setAsideLines(called?.callers ?? []),
+      ];
       await show(options, instances, () => [
         ...tableOf(
           withProcessColumns(

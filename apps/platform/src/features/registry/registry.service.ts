@@ -10,11 +10,13 @@ import {
 } from '@corral/api/internal';
 import { type CallGraph, Registry } from '@corral/registry';
 import { readServices } from '@corral/registry/internal';
-import { CheckReports, readable } from '@corral/serving';
+import { CheckReports, isOfferedAt, readable } from '@corral/serving';
 import { unlessAborted } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served, type ServedCall } from '../../core/operations/api.service.js';
+import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
+import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { hasHiddenHeaders, withStoredHeaders } from './hidden-headers.js';
 import { ServiceHistories } from './history/service-histories.js';
 import { RegistryFeeds } from './registry-feeds.js';
@@ -25,6 +27,7 @@ const GRAPH_MS = 5000;
 @Injectable()
 export class RegistryService extends ApiService<RegistryOperations> {
   @Inject(CheckReports) private readonly reports!: CheckReports;
+  @Inject(PLATFORM_CONFIG) private readonly config!: PlatformConfig;
   #graph: { readonly untilMs: number; readonly read: Promise<CallGraph> } | undefined;
 
   protected readonly operations: Served<RegistryOperations>;
@@ -53,6 +56,7 @@ export class RegistryService extends ApiService<RegistryOperations> {
         return countsOf(
           services.map((service) => ({ service, instances: known.get(service) ?? [] })),
           filter,
+          (instance) => isOfferedAt(this.config.httpAddress, instance),
         );
       },
       callGraph: async (_request, { call }) => {

@@ -36,13 +36,20 @@ interface ListedInstances {
   readonly instances: readonly ServiceInstance[];
 }
 
-export function countsOf(all: readonly ListedInstances[], { healthy, metadata, tags }: WatchFilterDto): ServiceCounts {
+export function countsOf(
+  all: readonly ListedInstances[],
+  { healthy, metadata, tags }: WatchFilterDto,
+  isOffered: (instance: ServiceInstance) => boolean = () => true,
+): ServiceCounts {
   const services = all.flatMap(({ instances, service }) => {
     const found = instances.filter(
-      (each) => matchesFilter(each, { metadata, tags }) && (healthy !== true || takesWork(each)),
+      (each) => matchesFilter(each, { metadata, tags }) && (healthy !== true || (takesWork(each) && isOffered(each))),
     );
     const isListed = found.length > 0 || (healthy ?? metadata ?? tags) === undefined;
-    return isListed ? { service, healthy: found.filter(takesWork).length, instances: found.length } : [];
+    if (!isListed) return [];
+    const working = found.filter(takesWork);
+    const localOnly = working.filter((each) => !isOffered(each)).length;
+    return { service, healthy: working.length, instances: found.length, ...(localOnly > 0 && { localOnly }) };
   });
   return { services };
 }

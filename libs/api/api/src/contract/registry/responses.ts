@@ -21,7 +21,13 @@ export interface ServiceList {
 
 /** The services that the caller may read. With a filter, it lists those that have a matching instance. */
 export interface ServiceCounts {
-  readonly services: readonly { readonly service: string; readonly healthy: number; readonly instances: number }[];
+  readonly services: readonly {
+    readonly service: string;
+    readonly healthy: number;
+    readonly instances: number;
+    /** How many of the healthy instances this platform leaves out of a list with `healthy=true`, because their address is loopback. */
+    readonly localOnly?: number;
+  }[];
 }
 
 /** The current state of a service. */
