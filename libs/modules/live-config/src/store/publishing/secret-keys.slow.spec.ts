@@ -233,6 +233,13 @@ describe('a value without a mark', () => {
     ['GITHUB_PAT', 'three'],
     ['RELEASE_BOT', `ghp_${'Demo1'.repeat(8)}`],
     ['ALERTS_URL', `https://hooks.slack.com/services/T0DEMO/B0DEMO/${'Demo1'.repeat(5)}`],
+    ['FEISHU_URL', 'https://open.feishu.cn/open-apis/bot/v2/hook/3f2b8c1e-7a4d-4e9b-b5c6-0d1e2f3a4b5c'],
+    ['WECOM_URL', 'https://qyapi.weixin.qq.com/cgi-bin/webhook/send?key=3f2b8c1e-7a4d-4e9b-b5c6-0d1e2f3a4b5c'],
+    ['TEAMS_URL', 'https://shop.webhook.office.com/webhookb2/3f2b8c1e-7a4d-4e9b-b5c6-0d1e2f3a4b5c/IncomingWebhook/a'],
+    ['TELEGRAM_URL', `https://api.telegram.org/bot123456789:${'Demo1'.repeat(7)}/sendMessage`],
+    ['ENCRYPT_KEY', 'keyboard-cat'],
+    ['aesKey', 'sixteen-letters!'],
+    ['OSS_SK', 'Demo1Demo2Demo3Demo4'],
     ['RPC_URL', 'https://rpc.example/v1?network=main&api_key=Demo1Demo2Demo3Demo4'],
     ['BLOB_URL', 'https://blob.example/c?sv=2022&sig=Demo1Demo2Demo3%3D'],
     ['HASH_SALT', 'Demo1Demo2Demo3Demo4'],
@@ -254,6 +261,7 @@ describe('a value without a mark', () => {
       ...{ SERVICES_AUTH: 'auth:8080', PROXY_AUTH: 'https://login/check', LOG_LEVEL_AUTH: 'debug', compat: 'v1' },
       ...{ FILE_PAT: '*.log', LIMITS: '{"tokenTtl": "1h", "password": ""}', authorization: 'Bearer ${TOKEN}' },
       ...{ RESET_URL: 'https://shop/reset?token={token}&sort=created_at_descending', SALT_ROUNDS: '10', salt: 'sea' },
+      ...{ NOTIFY_URL: 'https://shop/webhooks/v2/payment-intent-succeeded-handler', TITLE_SK: 'Objednavka' },
       ...{ tokenIssuer: 'https://login/9f86d081884c7d659a2feaa0', secretFile: '/run/9f86d081884c7d659a2feaa0' },
     };
     await write(store, JSON.stringify(values));

@@ -2,10 +2,10 @@
 
 /** Only the end of a name counts, so `passwordMinLength`, `tokenTtl` and `secret.file` are no secrets. An environment or a version may follow. */
 const SECRET_ENDING =
-  /(?:pass(?:word|wd|phrase)s?|(?:^|(?<!proxy) )(?:pass|pwd|pw)|(?:admin|bind|db|root|user)pw|secrets?|token|credentials?|(?:api|access|account|app|auth|cipher|client|cookie|crypto|encryption|hmac|jwt|license|master|private|secret|session|shared|sign|signing) ?keys?|secret key base)(?: (?:(?:pre)?prod|prd|production|live|staging|stage|stg|qa|uat|test|sandbox|dev|development|local|old|previous|new|next|readonly|ro|rw|eu|us|v)){0,3}$/u;
+  /(?:pass(?:word|wd|phrase)s?|(?:^|(?<!proxy) )(?:pass|pwd|pw)|(?:admin|bind|db|root|user)pw|secrets?|token|credentials?|(?:aes|api|access|account|app|auth|cipher|client|cookie|crypto|encrypt(?:ion)?|hmac|jwt|license|master|private|secret|session|shared|sign|signing) ?keys?|secret key base)(?: (?:(?:pre)?prod|prd|production|live|staging|stage|stg|qa|uat|test|sandbox|dev|development|local|old|previous|new|next|readonly|ro|rw|eu|us|v)){0,3}$/u;
 /** These names leave it open, as `STRIPE_KEY`, `cacheKey` and `secrets.stripe` do, so the value decides. */
 const SECRET_HINT =
-  /pass(?:word|wd|phrase)|secret|\btokens?\b|credential|(?:api|access|private) ?key|\b(?:keys?|pat|auth|salt|pepper)$/u;
+  /pass(?:word|wd|phrase)|secret|\btokens?\b|credential|(?:api|access|private) ?key|\b(?:keys?|pat|sk|auth|salt|pepper)$/u;
 /** A `pat` is a personal access token, unless its value is a pattern. */
 const ACCESS_TOKEN = { name: /\S pat$/u, text: /^[\w+=-]+$/u };
 /** The `auth` of a store or a protocol is its password, unless it names a mechanism. Any other `auth` may be the name of a service. */
@@ -20,7 +20,7 @@ const AUTH = {
 };
 /** Some providers begin their tokens with a prefix, so that a scanner can find them under any name. A URL may carry a token too. */
 const ISSUED_TOKEN =
-  /\b(?:gh[opsur]_|github_pat_|glpat-|xox[abp]-|[rs]k_live_|sk-(?:proj|ant)-|AIza)[\w-]{20}|(?:hooks\.slack\.com\/\w+|discord(?:app)?\.com\/api\/webhooks)\/[\w/-]{30}|[?&](?:api[_-]?[kK]ey|(?:access_|auth_|api_)?token|(?:client_)?secret|sig)=[\w%.+-]{16}/u;
+  /\b(?:gh[opsur]_|github_pat_|glpat-|xox[abp]-|[rs]k_live_|sk-(?:proj|ant)-|AIza)[\w-]{20}|(?:hooks\.slack\.com\/\w+|discord(?:app)?\.com\/api\/webhooks)\/[\w/-]{30}|hook[\w./?-]{0,80}[/=][\da-f]{8}(?:-?[\da-f]{4}){3}|\/bot\d+:[\w-]{30}|[?&](?:api[_-]?[kK]ey|(?:access_|auth_|api_)?token|(?:client_)?secret|sig)=[\w%.+-]{16}/u;
 const JSON_MEMBER = /"([\w.-]{1,200})"\s*:\s*"([^"]*)"/gu;
 const PUBLIC_NAME = /\b(?:public|publishable|site)\b|\b(?:id|name|arn|file|path|dir|address)$/u;
 /** No word or slug has so many letters and digits in a row. */
@@ -89,6 +89,6 @@ export const isNumericPassword = (name: string, text: string): boolean =>
 /** Whether `looksSecret` may hold for a value of a document. Parsing a long one takes time, and this search takes none. */
 export const mayLookSecret = (content: string): boolean =>
   ISSUED_TOKEN.test(content) ||
-  /pass|pw|pat(?!h)|auth|secret|token|credential|key|salt|pepper|:\/\/[^/\s]{0,256}:[^/\s]{1,1024}@|@tcp\(|\\[u/]/iu.test(
+  /pass|pw|pat(?!h)|auth|secret|token|credential|key|sk\b|salt|pepper|:\/\/[^/\s]{0,256}:[^/\s]{1,1024}@|@tcp\(|\\[u/]/iu.test(
     content,
   );
