@@ -130,6 +130,12 @@ export function environmentsSuite(stage: CliStage): void {
     expect(await run(`config get shop/${name} main --profile eu`)).toBe('0 vat: 19\n');
   });
 
+  it('promotes into the named profile of an environment that has no values yet', async () => {
+    await run(`config set ${name}/web port=2 --profile dev --context staging`);
+    await run(`config promote-keys staging:${name}/web shop/${name} --all --profiles dev,prod`);
+    expect(await run(`config get shop/${name} main --profile prod`)).toBe('0 port: 2\n');
+  });
+
   it('names the context in the rollbacks that it suggests', async () => {
     for (const words of [`${name}/web a=1`, `${name}/web a=2`, `${name}/web a=3`]) {
       await run(`config set ${words} --context staging`);

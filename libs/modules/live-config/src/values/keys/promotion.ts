@@ -23,7 +23,11 @@ export function inEnvironmentOf(
   keys: readonly PortableKey[],
   named: readonly string[],
 ): PortableKey[] {
-  const own = stored.filter((each) => ENVIRONMENT.test(each));
+  // A target that is new has no profile yet, so its environment is the named one that the source lacks.
+  const candidates = stored.some((each) => ENVIRONMENT.test(each))
+    ? stored
+    : named.filter((each) => !keys.some((key) => key.profile === each));
+  const own = candidates.filter((each) => ENVIRONMENT.test(each));
   const profile = named.findLast((each) => own.includes(each));
   return keys.map((key) => {
     if (own.length !== 1 || !ENVIRONMENT.test(key.profile ?? '') || own[0] === key.profile) return key;
