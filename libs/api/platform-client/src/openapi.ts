@@ -2368,6 +2368,7 @@ export interface components {
         readonly keys?: readonly string[];
       }[];
       readonly kept?: readonly { readonly document: string; readonly name: string }[];
+      readonly news?: readonly string[];
       readonly documents: readonly components['schemas']['DocumentDiff'][];
       readonly instances: readonly string[];
       readonly requiresApproval: boolean;

@@ -90,6 +90,34 @@ export function environmentsSuite(stage: CliStage): void {
     expect(await run(`config get shop/${name} main`)).toBe('0 pool: 5\nhost: b\n');
   });
 
+  it('deletes a key that an export has lost while it gains a document', async () => {
+    const folder = stage.file(`${name}-apollo/apollo/${name}/DEV`);
+    mkdirSync(folder, { recursive: true });
+    const importing = (documents: Record<string, string>): Promise<string> => {
+      for (const [each, content] of Object.entries(documents))
+        writeFileSync(`${folder}/${name}+default+${each}.properties`, content);
+      return run(`config import apollo ${stage.file(`${name}-apollo`)} --namespace shop`);
+    };
+    await importing({ application: 'pool=5\nold=1\n' });
+    await run(`config set shop/${name} pool=50`);
+    await importing({ alipay: 'url=a\n', application: 'pool=5\n' });
+    expect(await run(`config get shop/${name} application`)).toBe('0 pool=50\n');
+  });
+
+  it('keeps an edit after an import whose change had been made by hand already', async () => {
+    mkdirSync(stage.file(`${name}-nacos/DEFAULT_GROUP`), { recursive: true });
+    const importing = (content: string): Promise<string> => {
+      writeFileSync(stage.file(`${name}-nacos/DEFAULT_GROUP/${name}.yaml`), content);
+      return run(`config import nacos ${stage.file(`${name}-nacos`)} --namespace shop`);
+    };
+    await importing('pool: 5\n');
+    await run(`config set shop/${name} pool=50`);
+    await importing('pool: 50\n');
+    await run(`config set shop/${name} pool=60`);
+    expect(await importing('pool: 50\n')).toMatch(/^0 .*unchanged/s);
+    expect(await run(`config get shop/${name} main`)).toBe('0 pool: 60\n');
+  });
+
   it('asks the surviving replicas about an import into a removed application', async () => {
     const scope = { namespace: name, application: 'app' };
     await stage.result(publish(stage.client, scope, 'a: 1'));

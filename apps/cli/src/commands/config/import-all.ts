@@ -116,14 +116,15 @@ async function draftOf(stored: StoredScopes, imported: ImportedScope, target: Im
     const present = await stored.read(scope);
     const { file, reapply } = target;
     const changed = changedOf(present, imported);
-    if (namesOf(changed).length === 0) return { row };
+    // A file that equals the stored documents may still differ from its last import, which only its plan shows.
+    if (namesOf(changed).length === 0 && file === undefined) return { row };
     // A file is recognized by its first document, so it is sent whole.
     const { documents: changes, schemas } =
       file === undefined ? changed : changedOf({ documents: [], schemas: {} }, imported);
     // The source vouches for the name and the values of an application that is new here.
     const force = target.force === true || (await stored.isNew(scope)) || undefined;
     const release = { ...scope, changes, schemas, file, reapply, force, expectedRelease };
-    return { release, row: { ...row, documents: namesOf(changed) } };
+    return { release, row: namesOf(changed).length === 0 ? row : { ...row, documents: namesOf(changed) } };
   } catch (error) {
     return { row: failed(row, error) };
   }
@@ -182,7 +183,8 @@ function judge(
     return { release, row: { ...row, result: `would be released if the new defaults fix this: ${outcome.message}` } };
   }
   printWarnings([...outcome.warnings, ...driftLines(outcome.kept)].map((warning) => `${row.scope}: ${warning}`));
-  if (release.file !== undefined && outcome.documents.length === 0) return { row };
+  if (release.file !== undefined && outcome.documents.length === 0)
+    return outcome.news === undefined || outcome.rollingOut !== undefined ? { row } : { release, row };
   if (outcome.rollingOut === undefined) return { release, row: { ...row, result: 'would be released' } };
   const result = 'has to wait for the end of a gradual release';
   return target.dryRun === true

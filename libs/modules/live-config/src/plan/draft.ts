@@ -44,7 +44,11 @@ export interface Draft {
   /** What must be remembered of the file that the draft comes from. */
   readonly supply?: Supply & { readonly file: string };
   /** What the author should know. It is not stored. */
-  readonly findings?: Pick<ReleaseResult, 'kept' | 'warnings'> & { readonly undone?: readonly OutsideEdit[] };
+  readonly findings?: Pick<ReleaseResult, 'kept' | 'warnings'> & {
+    readonly undone?: readonly OutsideEdit[];
+    /** The documents of the file that differ from what is remembered of it. */
+    readonly news?: readonly string[] | undefined;
+  };
   /** The schemas that validate a rollback in place of those that it stores. */
   readonly judgedBy?: ReleaseRecord['schemas'];
   /** Releases that must still be there when this one is made. */

@@ -35,6 +35,12 @@ export async function identifyFile(
 ): Promise<string> {
   if (file === FOLDER || file in state.supplies.byFile) return file;
   const written = changes.filter((each) => each.entry !== undefined);
+  // A name begins with the file's first document, which changes when an export gains or loses a document.
+  const known = filesInForce(state.supplies).find(
+    ([name, { documents }]) =>
+      pathOf(name) === pathOf(file) && documents.some((each) => written.some(({ id }) => id === documentId(each))),
+  );
+  if (known !== undefined) return known[0];
   const own = new Map<string, ConfigValue>();
   for (const { id, stored } of written) addKeys(own, id, await reveal(stored, state));
   const isInput = file.endsWith(':-');
@@ -59,12 +65,9 @@ export async function identifyFile(
   );
 }
 
+const pathOf = (name: string): string => name.slice(name.indexOf(':') + 1);
 const inWords = (name: string): string =>
-  name.endsWith(':-')
-    ? 'standard input'
-    : name.includes(':-:/')
-      ? 'an earlier input'
-      : name.slice(name.indexOf(':') + 1);
+  name.endsWith(':-') ? 'standard input' : name.includes(':-:/') ? 'an earlier input' : pathOf(name);
 const baseOf = (name: string): string => name.replace(/:\/.*\//u, ':');
 
 /** A folder that a person has chosen is part of the name, so `base/app.yaml` and `prod/app.yaml` are two files. */

@@ -34,8 +34,6 @@ export interface Plan {
   readonly documents: readonly EncryptableDocument[];
   /** For each edit, the values that it replaces. */
   readonly replaced: readonly (readonly ConfigValue[])[];
-  /** The documents of the file that differ from what is remembered of it. */
-  readonly news: readonly string[];
   /** A release with exactly this file that Corral has taken back. */
   readonly failedRelease?: number | undefined;
 }
@@ -104,10 +102,9 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
   let draft = await withSchemas(applyChanges(base, changes), change.schemas ?? {}, budget);
   if (merged !== undefined) draft = withSupplyOf(file!, merged, draft, change, supply);
   return {
-    draft: { ...draft, findings: { warnings, kept: merged?.kept } },
+    draft: { ...draft, findings: { warnings, kept: merged?.kept, news: merged?.news.map(({ id }) => id) } },
     documents,
     replaced: edited?.replaced ?? [],
-    news: merged?.news.map(({ id }) => id) ?? [],
     failedRelease: merged?.failedRelease,
   };
 }

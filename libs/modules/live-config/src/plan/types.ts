@@ -73,6 +73,8 @@ export interface ReleasePlan extends StagingPlan {
   readonly undoneEmergencies?: readonly OutsideEdit[] | undefined;
   /** The keys that differ from the file, and stay as they are because the file has not changed them. */
   readonly kept?: readonly DocumentKeyName[] | undefined;
+  /** The documents that have changed in the file. Publish it even if no value changes, so that Corral remembers them. */
+  readonly news?: readonly string[] | undefined;
   /** The differences in the documents, with secrets masked. */
   readonly documents: readonly DocumentDiff[];
   /** The live subscribers that see a changed document. */

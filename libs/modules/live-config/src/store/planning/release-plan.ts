@@ -32,7 +32,7 @@ export async function planRelease(
     ? maker.run(intentOf({ ...request, changes: changes ?? [] }, { signal }, maker))
     : rollBackTo(scope, rollback.release, how, maker, emergency === undefined ? undefined : { reason: emergency }));
   const { record: release, warnings } = planned;
-  const { kept = [], undone = [] } = planned.draft.findings ?? {};
+  const { kept = [], news = [], undone = [] } = planned.draft.findings ?? {};
   const { state: _state, ...staging } = planned.staging;
   const { current } = await maker.reader.current(scope, signal);
   const context = { ...maker, scope, signal };
@@ -43,6 +43,7 @@ export async function planRelease(
     rollbackOf: release.rollbackOf,
     ...(undone.length > 0 && { undoneEmergencies: undone }),
     ...(kept.length > 0 && { kept }),
+    ...(news.length > 0 && { news }),
     documents: await diffOf(planned, context),
     instances: (await maker.subscribers.list(scope, signal)).flatMap((one) =>
       isAffected(one.profiles) ? one.instanceId : [],

@@ -92,11 +92,11 @@ export async function compareScope(
     ...planned.documents.map(documentId).filter((id) => !wanted.has(id)),
     ...[...freshSchemas.keys()].filter((name) => !wantedSchemas.has(name)).map((name) => `schema:${name}`),
   ];
-  const { kept: drift = [], warnings = [] } = planned.draft.findings!;
+  const { kept: drift = [], news = [], warnings = [] } = planned.draft.findings!;
   const differing = new Set([...drift.map(({ document }) => document), ...unmanaged]);
   const outsideEdits = editsOf(differing, state.supplies.later);
   const after = { scope, release: record.release + 1, documents: planned.documents, schemas: freshSchemas };
-  const { failedRelease, news } = planned;
+  const { failedRelease } = planned;
   const notes = { outsideEdits, drift, warnings: [...new Set([...warnings, ...moves])] };
   return { before, after, documents, schemas, unmanaged, news, failedRelease, ...notes };
 }
