@@ -1212,6 +1212,7 @@ export interface components {
       readonly unconfirmed?: boolean;
       readonly restartPending?: boolean;
       readonly restarting?: boolean;
+      readonly putOff?: 'drained' | 'last-serving';
       readonly soaked?: readonly string[];
       readonly counts?: readonly components['schemas']['CountAnswerDto'][];
       readonly abilities?: components['schemas']['AbilitiesDto'];

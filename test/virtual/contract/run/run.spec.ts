@@ -151,10 +151,23 @@ describe.each(VIAS)('corral run through the %s, while an instance is drained,', 
     await allRun(3, 3, 3);
   });
 
+  it('ends a wait when those that serve have the release', async () => {
+    const starts = await drainedAmong('a', 'b', 'c');
+    const command = stage.start(via, `config set ${scope} state=three --wait`);
+    await starts();
+    expect(command.stdout).toContain('applied by 2 of 2 subscribers; not counted while drained: a');
+    expect(command.exitCode).toBe(0);
+  });
+
   it('does not restart the last one that serves', async () => {
     const starts = await drainedAmong('a', 'b');
     await release({ state: 'three', ...SECRET });
     expect(await starts()).toEqual([1, 1]);
+    const { reached, summary } = await stage.result(store().acknowledgement(scope, 3));
+    expect([reached, summary]).toEqual([
+      false,
+      expect.stringContaining('no other replica would serve during a restart of b'),
+    ]);
     stage.start(via, `service enable ${name} a`);
     await allRun(3, 3);
   });

@@ -259,7 +259,13 @@ const LEAVE_MS_MAX = 2500;
 const LEAVE_RETRY_MS = 250;
 const FLUSH_MS_MAX = 500;
 /** The fields of a report that a platform of 0.6.0 does not know. */
-const NEWER_FIELDS: readonly string[] = ['abilities.declaration', 'needsRestart', 'waitingKeys', 'keyMissing'];
+const NEWER_FIELDS: readonly string[] = [
+  'abilities.declaration',
+  'needsRestart',
+  'waitingKeys',
+  'keyMissing',
+  'putOff',
+];
 
 const revisionOf = ({ defaultsRelease, release }: ReleaseNumbers): string => `${release}.${defaultsRelease}`;
 
@@ -381,7 +387,10 @@ export class SubscriptionReports {
     const said = rejection ? { ...rejection, running: accepted?.revision } : accepted;
     if (said === undefined) return;
     const { isHarmed: harmful, ...others } = remarks;
-    if (omitsNewerFields) others.abilities &&= { ...others.abilities, declaration: undefined };
+    if (omitsNewerFields) {
+      others.abilities &&= { ...others.abilities, declaration: undefined };
+      others.putOff = undefined;
+    }
     this.#part.report({ ...said, harmful, ...others, soaked: this.#timers.soaked, preflight: this.#preflight });
   }
 

@@ -45,6 +45,8 @@ export interface Evidence {
   /** The subscriber's answers to the gate `requests`. */
   readonly counts?: readonly CountAnswer[] | undefined;
   readonly abilities?: Abilities | undefined;
+  /** Why the subscriber's restart waits: it is drained, or it is the last to serve while another is drained. */
+  readonly putOff?: 'drained' | 'last-serving' | undefined;
 }
 
 /** All that an acknowledgement says besides the releases that it names. */
@@ -72,6 +74,7 @@ const EVIDENCE = Object.keys({
   isHarmed: true,
   counts: true,
   abilities: true,
+  putOff: true,
 } satisfies Record<keyof Evidence, true>) as (keyof Evidence)[];
 
 /** Returns the `details` that a znode holds for these remarks. */

@@ -181,6 +181,7 @@ export interface ProgramFacts {
   readonly declaration?: string | undefined;
   readonly countsRequests: boolean;
   readonly countProblem?: string | undefined;
+  readonly putOff?: Remarks['putOff'];
 }
 
 export function deriveStatus(
@@ -211,6 +212,7 @@ export function deriveStatus(
       unconfirmed: doubts.includes(true) || undefined,
       counts,
       abilities: { countsRequests: countsRequests && countProblem === undefined, countProblem, validates, declaration },
+      putOff: program.putOff,
       restartPending: isRestartPending === true || undefined,
       restarting: phase.name === 'applying' ? phase.isCanaryRestart : undefined,
     },

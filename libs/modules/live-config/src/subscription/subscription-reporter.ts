@@ -129,6 +129,12 @@ export abstract class SubscriptionReporter<Releases> {
     this.#reportAbilities();
   }
 
+  setPutOff(putOff: ProgramFacts['putOff']): void {
+    if (putOff === this.#program.putOff) return;
+    this.#program = { ...this.#program, putOff };
+    this.#reportAbilities();
+  }
+
   /** @internal Declares the keys that the process reads, in the background. Until that is done, the process counts as reading any key. */
   declare(declaration: Declaration): void {
     const { acknowledge, clock } = this.settings;

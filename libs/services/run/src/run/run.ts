@@ -217,7 +217,7 @@ export class Run {
       outputs: await Outputs.load(options, this.#discovery),
       program,
       discovery: this.#discovery,
-      stagger: new Stagger(options),
+      stagger: new Stagger({ ...options, onPutOff: (kind) => this.#subscription?.setPutOff?.(kind) }),
       rejectionRetry,
       stopping: this.#stopping.signal,
       drained: this.#drained.signal,

@@ -20,6 +20,8 @@ export interface Restart {
   readonly to: ReleaseNumbers;
 }
 
+type PutOff = 'drained' | 'last-serving';
+
 export interface StaggerOptions {
   readonly api: Api;
   readonly config?:
@@ -29,6 +31,8 @@ export interface StaggerOptions {
   readonly isGuest?: boolean | undefined;
   readonly logger: Logger;
   readonly maxUnavailable: { readonly count: number } | { readonly percent: number };
+  /** Receives the kind of drain that holds back a restart, and `undefined` when the wait ends. */
+  readonly onPutOff?: ((kind: PutOff | undefined) => void) | undefined;
   readonly timing: Readonly<Record<'minHealthyMs' | 'startTimeoutMs' | 'stopTimeoutMs', number>> & {
     readonly drainMs?: number | undefined;
   };
@@ -84,28 +88,35 @@ export class Stagger {
 
   /** Resolves when it is this replica's turn to restart, and no drain stands in the way. */
   async takeTurnUnlessDrained(restart: Restart, signal: AbortSignal): Promise<EndTurn> {
-    const obstacle = (): Promise<string | undefined> => this.#drainInTheWay(restart, signal);
+    const { host, logger, onPutOff } = this.#options;
     for (;;) {
       const endTurn = await this.takeTurn(restart, signal);
-      const reason = await obstacle();
-      if (reason === undefined && !signal.aborted) return endTurn;
+      let drain = await this.#drainInTheWay(restart, signal);
+      if (drain === undefined && !signal.aborted) return endTurn;
       await endTurn();
       signal.throwIfAborted();
-      this.#options.logger('warn', `put off the restart, because ${reason}`, {});
-      while ((await obstacle()) !== undefined) await this.#options.host.clock.sleep(DRAINED_MS, signal);
+      logger('warn', `put off the restart, because ${drain!.reason}`, {});
+      try {
+        for (; drain !== undefined; drain = await this.#drainInTheWay(restart, signal)) {
+          onPutOff?.(drain.kind);
+          await host.clock.sleep(DRAINED_MS, signal);
+        }
+      } finally {
+        onPutOff?.(undefined);
+      }
     }
   }
 
   /** A replica that is down is no reason to wait, because the release may be what repairs it. */
-  async #drainInTheWay(restart: Restart, signal: AbortSignal): Promise<string | undefined> {
-    if (await this.isDrained(signal)) return 'it would end the drain; enable the instance';
+  async #drainInTheWay(restart: Restart, signal: AbortSignal): Promise<{ kind: PutOff; reason: string } | undefined> {
+    if (await this.isDrained(signal)) return { kind: 'drained', reason: 'it would end the drain; enable the instance' };
     const states = (await this.#instances(signal).catch(() => [])).map((each) => ({ id: each.id, ...servingOf(each) }));
     const serving = states.filter((each) => each.isServing);
     const drained = states.find((each) => !each.isServing && ['disabled', 'drained'].includes(each.cause));
     if (drained === undefined || serving.length !== 1 || serving[0]!.id !== this.#id) return undefined;
     return (await this.#isRepair(restart, signal))
       ? undefined
-      : `no other replica would serve meanwhile; enable or stop ${drained.id}`;
+      : { kind: 'last-serving', reason: `no other replica would serve meanwhile; enable or stop ${drained.id}` };
   }
 
   /** Whether the restart undoes harm, as it does for a rollback, an emergency, or a list of instances that is outdated. */

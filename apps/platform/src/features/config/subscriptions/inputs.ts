@@ -333,6 +333,13 @@ export class AcknowledgementDto {
   @FlagField({ description: 'It is out of service while it restarts for a staged release', optional: true })
   readonly restarting?: boolean;
 
+  @ChoiceField({
+    description: 'Why its restart waits: it is drained, or it is the last to serve while another is drained',
+    optional: true,
+    choices: ['drained', 'last-serving'],
+  })
+  readonly putOff?: 'drained' | 'last-serving';
+
   @TextsField({
     description: 'The keys of the soak events whose time it has survived',
     optional: true,

@@ -82,6 +82,8 @@ export interface ConfigSubscriptionHandle extends AsyncDisposable {
   setCountProblem?(problem: string | undefined): void;
   /** Lets the process say that it runs a release, but cannot use all of its values. @hidden */
   setReservations?(reservationsOf: () => { readonly restartReason?: RejectionReason | undefined }): void;
+  /** Says which drain holds back the restart of the process, or `undefined` if none does any more. @hidden */
+  setPutOff?(reason: 'drained' | 'last-serving' | undefined): void;
   /** Whether a gate is reading the counts now. A process that has to fetch its counts should then do so every second. */
   readonly isAskedForCounts?: boolean;
   /** Validates the newest release again, if `validate` has rejected it. Call it when the cause may have passed. */

@@ -35,10 +35,18 @@ export function releaseOf(
 export function reportOf(
   scope: Scope,
   release: number,
-  subscribers: readonly SubscriberInfo[],
+  all: readonly (SubscriberInfo & Pick<Ack, 'details'>)[],
   share: number,
   withdrawals?: Withdrawals,
 ): AcknowledgementReport {
+  const putOff = (reason: string): string[] =>
+    all
+      .filter((one) => one.details?.putOff === reason && answerOf(one, scope, release, withdrawals) === 'lagging')
+      .map(({ instanceId }) => instanceId);
+  const drained = putOff('drained');
+  // A drained replica serves nobody, so it must not hold up a wait. If all are drained, however, nothing has tried the release.
+  const subscribers =
+    drained.length === all.length ? all : all.filter(({ instanceId }) => !drained.includes(instanceId));
   let rollbackTo = 0;
   let superseded = 0;
   const delivered: string[] = [];
@@ -65,7 +73,8 @@ export function reportOf(
   if (pending.length > 0)
     parts.push(`an earlier change still needs a restart of ${listed(pending.map(({ instanceId }) => instanceId))}`);
   if (superseded > 0) parts.push(`${superseded} run a later release`);
-  if (lagging.length > 0) parts.push(`no answer from ${listed(lagging)}`);
+  if (subscribers.length < all.length) parts.push(`not counted while drained: ${listed(drained)}`);
+  parts.push(...describeLagging(lagging, drained, putOff('last-serving')));
   if (failed.length > 0 && failed.every(({ needsRestart }) => needsRestart === true)) {
     parts.push(listed(failed.map(({ instanceId, error }) => `${instanceId} ${error}`)));
   } else if (failed.length > 0) {
@@ -89,6 +98,20 @@ export function reportOf(
     laggingCount: lagging.length,
     failedCount: failed.length,
   };
+}
+
+/** Says for each lagging subscriber what it waits for, as far as it has told. */
+function describeLagging(lagging: string[], drained: string[], lastServing: string[]): string[] {
+  const waiting = lagging.filter((id) => drained.includes(id));
+  const silent = lagging.filter((id) => !drained.includes(id) && !lastServing.includes(id));
+  const parts: string[] = [];
+  if (waiting.length > 0) parts.push(`waiting while drained: ${listed(waiting)}`);
+  if (lastServing.length > 0)
+    parts.push(
+      `no other replica would serve during a restart of ${listed(lastServing)}, so enable or stop the drained one`,
+    );
+  if (silent.length > 0) parts.push(`no answer from ${listed(silent)}`);
+  return parts;
 }
 
 /** Returns the report of a withdrawn release. It counts no subscriber, because none is meant to run that release. */
