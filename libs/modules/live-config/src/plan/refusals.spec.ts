@@ -32,6 +32,7 @@ it.each([
   ['commit: [12e3]', 'would lose its spelling'],
   ['express: off', 'is a boolean'],
   ['debug: off', 'counts as true'],
+  ['maintenance-mode: off', 'counts as true'],
   ['flags: { beta: no }', 'counts as true'],
   ['proxy: null', '{corral:remove}'],
   ['a.b: 1\na: { b: 2 }', 'two values for a.b'],
@@ -91,6 +92,11 @@ describe('an edit', () => {
     await edit('pool.initialSize', undefined, true);
     await edit('pool.initialSize', 'eu');
   });
+});
+
+it("takes the `off` of Spring's banner and log levels in a first file", async () => {
+  await publish('spring: { main: { banner-mode: off } }\nlogging: { level: { org.hibernate: off } }');
+  expect(await values()).toMatchObject({ spring: { main: { 'banner-mode': 'off' } } });
 });
 
 it('takes `off` where it is meant as a word', async () => {

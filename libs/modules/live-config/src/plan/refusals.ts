@@ -24,6 +24,8 @@ const SWITCH = /^(?:true|false|yes|no|on|off)$/iu;
 const MAY_RESPELL = /\d\.\d*0\b|\d[eE][-+]?\d|\b0[xo]|[\s[,]\+?\.\d|[\s[,]\+\d|\d\.(?!\w)/u;
 /** YAML 1.1 reads these as false. `OFF` and `NO` are left out, because they are usually a log level and a country. */
 const OLD_FALSE = /\b(?:[Oo]ff|[Nn]o)\b/u;
+/** Spring reads these keys as words, of which `off` is one. */
+const NAMES_WORD = /\bbanner-mode$|^\/logging[./]level\b/u;
 const NAMES_VARIANT = /^\/(?:flags|\$evaluators)\b.*\/(?:defaultVariant$|targeting\/|\d)/u;
 /** Nothing but a number is written so. */
 const SCIENTIFIC = /^-?\d\.\d+e[-+]\d+$/iu;
@@ -157,7 +159,7 @@ export async function checkSpelling(
       : typeof value === 'string' &&
         texts.get(pointer) === 'false' &&
         OLD_FALSE.test(value) &&
-        !NAMES_VARIANT.test(pointer),
+        ![NAMES_VARIANT, NAMES_WORD].some((names) => names.test(pointer)),
   );
   if (misread.length === 0) return;
   const before = await Promise.all((await readKnown()).map((each) => textsOf(each, scope)));
