@@ -9,6 +9,7 @@ const NO_FIELD = { errors: [{ field: 'file', message: 'does not exist; the field
 it.each<[string, string, object, RegExp]>([
   ['a route of an older platform', '0.5.0', NO_ROUTE, /runs Corral 0.5.0, which lacks this command; install /],
   ['a field of an older platform', '0.5.0', NO_FIELD, /runs Corral 0.5.0, which lacks the field file; install /],
+  ['a method of an older platform', '0.5.0', { status: 405 }, /runs Corral 0.5.0, which lacks this command; install /],
   ['an item of an older platform', '0.5.0', {}, /^its own words$/],
   ['a route of a later platform', '0.100.0', NO_ROUTE, /^its own words$/],
 ])('explains the lack of %s', async (_name, version, members, message) => {

@@ -81,9 +81,9 @@ export function tokenOf(options: PlatformOptions): string | (() => string) | und
  */
 async function explainOlderPlatform(cause: unknown): Promise<string | undefined> {
   if (!(cause instanceof PlatformProblemError) || cause.version === undefined) return undefined;
-  const { errors, reason } = cause.problem;
+  const { errors, reason, status } = cause.problem;
   const field = errors?.find(({ message }) => message.startsWith('does not exist'))?.field;
-  if (reason !== 'no-route' && field === undefined) return undefined;
+  if (reason !== 'no-route' && status !== 405 && field === undefined) return undefined;
   const { CORRAL_VERSION } = await import('@corral/coordinator');
   if (minorOf(cause.version).localeCompare(minorOf(CORRAL_VERSION), 'en', { numeric: true }) >= 0) return undefined;
   const lacked = field === undefined ? 'this command' : `the field ${field}`;
