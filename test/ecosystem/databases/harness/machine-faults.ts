@@ -1,6 +1,7 @@
 /** Failures of processes, hosts and networks, for any database. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../../harness/until.js';
+import type { Cluster } from './cluster.js';
 import type { Host } from './host.js';
 import { signalAll } from './processes.js';
 import { type Fault, untilDemoted } from './scene.js';
@@ -112,10 +113,15 @@ export const MACHINE_FAULTS = {
     if (primary.database.name === 'redis') {
       // Redis answers writes without its replicas, so only an operator may give those writes up.
       await delay(3 * group.sessionTimeoutMs);
-      const writable = await Promise.all(group.hosts.map(({ database, port }) => database.isWritable(port)));
-      if (group.hosts.some((host, at) => writable[at] !== (host === primary)))
-        throw new Error('a primary that answered writes was replaced');
+      const isOnlyWritable = async (expected: Host | undefined): Promise<boolean> => {
+        const writable = await Promise.all(group.hosts.map(({ database, port }) => database.isWritable(port)));
+        return group.hosts.every((host, at) => writable[at] === (host === expected));
+      };
+      if (!(await isOnlyWritable(primary))) throw new Error('a primary that answered writes was replaced');
       await primary.agent.stop('SIGTERM');
+      await delay(group.sessionTimeoutMs);
+      if (!(await isOnlyWritable(undefined))) throw new Error('a replica that lacks answered writes was promoted');
+      await (group as Cluster).command('switch', '--force', '--accept-data-loss');
     }
     await replaced();
     path!.cut();
