@@ -76,9 +76,9 @@ describeWith('PostgreSQL with default timeouts', [postgres.whyMissing], () => {
       ['session_preload_libraries=auto_explan', 'could not access file'],
     ] as const) {
       await expect(cluster.configure('set', change)).rejects.toMatchObject({
-        stdout: expect.stringContaining(problem),
+        stdout: '',
+        stderr: expect.stringContaining(problem),
       });
-      await cluster.configure('rollback', '1');
     }
     await cluster.command('restart', standby.id);
     await cluster.configure(
