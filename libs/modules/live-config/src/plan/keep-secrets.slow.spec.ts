@@ -40,6 +40,16 @@ describe('a document that is encrypted whole', () => {
     await write(keyed, `${content}\n`);
     expect([(await stored()).encrypted, await values()]).toEqual([true, { password: 'old' }]);
   });
+
+  it('is recognized if its ciphertext is so long that parts of it look like numbers', async () => {
+    const password = randomBytes(20_000).toString('base64url');
+    await write(keyed, `password: "${password}"`, { encrypted: true });
+    const { content } = await stored();
+    expect(content).toMatch(/\de\d/);
+    await stage.run(keyed.remove(SCOPE));
+    await write(keyed, content);
+    expect(await values()).toEqual({ password });
+  });
 });
 
 describe('an encrypted value', () => {

@@ -12,6 +12,7 @@ import type { TimeBudget } from '../values/background/run-in-background.js';
 import type { SourceFormat } from '../values/documents.js';
 import { overridesDocument } from '../values/effective.js';
 import { type EncryptableDocument, hasEncryptedValues } from '../values/encryption/encrypted-document.js';
+import { isEncrypted } from '../values/encryption/encrypted-value.js';
 import { InvalidInputError } from '../values/errors.js';
 import { type DeclaredKeys, unreadInWords } from '../values/keys/declared-keys.js';
 import { byId, describeScope, documentId, type Scope } from '../values/names.js';
@@ -142,7 +143,8 @@ async function checkWritten(
     );
     return (await Promise.all(opened)).flat();
   };
-  if (!isVerbatim) await checkSpelling(given, readKnown, scope);
+  // The ciphertext of a whole document is not in the document's format.
+  if (!isVerbatim && !isEncrypted(given.content.trim())) await checkSpelling(given, readKnown, scope);
 }
 
 /** Adds what must be remembered of the file. */
