@@ -116,7 +116,11 @@ it.each(SOURCE_FORMATS.filter((format) => format !== 'text'))('changes only the 
   const modelOf = (entries: readonly Entry[]): Model => new Map(entries.map((each) => [each[0].join('.'), each]));
   const write = (scope: string, model: Model): Promise<unknown> =>
     stage.run(
-      store.publish({ scope, changes: [{ name: 'main', format, content: WRITERS[format](treeOf(format, model)) }] }),
+      store.publish({
+        scope,
+        force: true,
+        changes: [{ name: 'main', format, content: WRITERS[format](treeOf(format, model)) }],
+      }),
     );
   let count = 0;
   await fc.assert(
