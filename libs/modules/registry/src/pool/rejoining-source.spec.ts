@@ -12,8 +12,7 @@ async function deployedAfterBackup() {
   const remove = (id: string): Promise<unknown> => stage.result(operator.registry.deregisterStatic('web', id));
   const path = `${operator.registry.layout.service('web')}/old`;
   await register('old');
-  const backup = (await stage.result(operator.client.get(path))).data;
-  await stage.ensemble.pass(60_000);
+  const record = JSON.parse(String((await stage.result(operator.client.get(path))).data));
   await register('live');
   await remove('old');
   const pool = consumer.registry.pool('web');
@@ -27,7 +26,8 @@ async function deployedAfterBackup() {
     while (pool.isStale) await stage.ensemble.pass(100);
     await stage.ensemble.pass(2000);
   };
-  const restoreOld = async (): Promise<void> => {
+  const restoreOld = async (ageMs = 86_400_000): Promise<void> => {
+    const backup = JSON.stringify({ ...record, registrationTimeUTC: record.registrationTimeUTC - ageMs });
     await stage.result(operator.client.ensurePath(operator.registry.layout.service('web')));
     await stage.result(operator.client.create(path, backup));
   };
@@ -53,6 +53,12 @@ describe('a pool after an outage', () => {
     expect(ids()).toEqual(['live']);
     await stage.ensemble.pass(REJOIN_GRACE_MS);
     expect(ids().sort()).toEqual(['live', 'old']);
+  });
+
+  it('calls a new instance whose clock is behind', async () => {
+    const { ids, outage, restoreOld } = await deployedAfterBackup();
+    await outage(() => restoreOld(40 * 60_000));
+    expect(ids()).toEqual(['old']);
   });
 
   it('follows a deployment that it has missed at once, and later departures too', async () => {

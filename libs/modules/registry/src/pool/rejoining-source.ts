@@ -10,12 +10,15 @@ export interface InstanceSource extends Pick<ServiceView, 'close' | 'instances' 
   onChange(listener: () => void): () => void;
 }
 
+/** The time of a registration comes from the clock of some host, so a smaller difference does not show which of two instances is older. */
+const CLOCK_SKEW_MS_MAX = 3_600_000;
+
 /**
  * Carries a pool over the end of an outage. Corral may return from a backup, or empty, and answer callers seconds before the services have
  * registered again. Its list then lacks the running instances, and may have their dead predecessors.
  *
  * So the pool goes on with the instances that it called during the outage, until the list shows a registration of the present, or the grace
- * ends. An instance counts as a predecessor if it is older than all that the pool knew, because the pool would otherwise have known it too.
+ * ends. An instance counts as a predecessor if it is much older than all that the pool knew, because the pool would otherwise have known it too.
  */
 export class RejoiningSource implements InstanceSource {
   readonly #source: InstanceSource;
@@ -92,7 +95,8 @@ export class RejoiningSource implements InstanceSource {
   #correct(known: readonly ServiceInstance[]): readonly ServiceInstance[] | undefined {
     const listed = this.#source.instances;
     const oldestMs = known.reduce((oldest, { registeredAtMs }) => Math.min(oldest, registeredAtMs), Infinity);
-    const present = listed.filter(({ id, registeredAtMs }) => registeredAtMs >= oldestMs || this.#grace.kept.has(id));
+    const earliestMs = oldestMs - CLOCK_SKEW_MS_MAX;
+    const present = listed.filter(({ id, registeredAtMs }) => registeredAtMs >= earliestMs || this.#grace.kept.has(id));
     this.#isConfirmed ||= !this.isStale && present.some(({ preserved }) => preserved !== true);
     if (present.some(isServing)) return present.length < listed.length ? present : undefined;
     const standIns = this.#isConfirmed || present.length > 0 ? [] : known.filter(isServing);
