@@ -123,9 +123,9 @@ export class Incidents {
     this.expect(instance.isDrained ? 'instance.draining' : 'instance.up', id);
   }
 
-  async #publish(): Promise<void> {
+  async #publish(force = false): Promise<void> {
     const content = `n: ${++this.#release}`;
-    await this.#api.config.publish({ ...SCOPE, changes: [{ name: 'main', format: 'yaml', content }] });
+    await this.#api.config.publish({ ...SCOPE, force, changes: [{ name: 'main', format: 'yaml', content }] });
     this.expect('release.published', this.#release);
   }
 
@@ -140,7 +140,8 @@ export class Incidents {
     const subscription = await this.#api.config.subscribe(SCOPE, { instanceId, validate });
     await subscription.started();
     isBad = true;
-    await this.#publish();
+    // The plan asks the subscriber, and would refuse the release.
+    await this.#publish(true);
     this.expect('release.rejected', instanceId);
     await this.#until(async () => (await this.#api.config.subscribers(SCOPE)).subscribers.some(({ failed }) => failed));
     isBad = false;

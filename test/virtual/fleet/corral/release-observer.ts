@@ -60,7 +60,12 @@ export class ReleaseObserver {
     if (truth.release(scope, ref.release) !== undefined) return;
     const path = releasePath(this.#paths, ref.release);
     const record = decodeRecordZnode(Buffer.from(cluster.ensemble.peek(path)!), ref.release, ref, path);
-    const [, kind, number, requestedAtMs] = /([a-z]+)(\d+)@([\d.]+)$/.exec(record.comment)!;
+    // Corral's own rollback has no operator, and skips the strategy as an emergency does.
+    const comment =
+      record.author === 'corral'
+        ? commentOf(world, { rollbackOf: record.rollbackOf!, isEmergency: true })
+        : record.comment;
+    const [, kind, number, requestedAtMs] = /([a-z]+)(\d+)@([\d.]+)$/.exec(comment)!;
     const rollbackOf = kind === 'emergency' || kind === 'rollback' ? Number(number) : undefined;
     const repeated = rollbackOf === undefined ? undefined : truth.release(scope, rollbackOf)!;
     const content = repeated?.content ?? contents.get(`${kind}${number}`)!;
