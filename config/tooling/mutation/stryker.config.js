@@ -14,7 +14,7 @@ const rule = (folder, files, specs) => ({
 
 const RULES = {
   merge: rule('libs/modules/live-config/src/values', ['merge', 'effective'], ['merge', 'effective']),
-  'lease-clock': rule('libs/modules/presence/src/clock', ['lease-clock'], ['lease-stages', 'lease-clock']),
+  'lease-clock': rule('libs/api/serving/src/presence/clock', ['lease-clock'], ['lease-stages', 'lease-clock']),
   failover: rule(
     'libs/modules/failover/src/decision',
     ['decide', 'eligibility', 'quarantine'],

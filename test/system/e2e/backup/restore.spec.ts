@@ -2,10 +2,9 @@
 import { EventLog } from '@corral/api/internal';
 import { Client } from '@corral/client';
 import { publish, subscribe } from '@corral/live-config';
-import { GrantLeases } from '@corral/presence';
 import { Mutex, Queue } from '@corral/recipes';
 import { Registry } from '@corral/registry';
-import { LeaseKeeper } from '@corral/serving';
+import { GrantLeases, LeaseKeeper } from '@corral/serving';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

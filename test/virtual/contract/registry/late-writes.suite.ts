@@ -2,7 +2,7 @@
  * A platform that has lost the ensemble gives up on a write after five seconds, and its client then tells the other platform something
  * newer. The first write still waits for the ensemble, and must not undo the newer one when the ensemble is back.
  */
-import { GrantLeases } from '@corral/presence';
+import { GrantLeases } from '@corral/serving';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { TwoPlatforms } from '../support/two-platforms.js';
 

@@ -1,6 +1,6 @@
 /** The few things that the product takes from its process instead of its host. A run replaces them, so that it stays in virtual time. */
 import { systemTimers } from '@corral/client';
-import { largeFleet } from '@corral/presence';
+import { largeFleet } from '@corral/serving';
 import { networkProbes } from '@corral/registry/internal';
 import { simulatedHost } from '@corral/platform/testing';
 import type { Servers } from './servers.js';

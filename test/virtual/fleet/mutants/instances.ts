@@ -1,8 +1,7 @@
 /** Each mutant takes one rule out of the product. */
 import { Client } from '@corral/client';
-import { GrantLeases, LeaseClock, Presence } from '@corral/presence';
 import { TreeCache } from '@corral/recipes';
-import { InstanceChecks, LeaseKeeper } from '@corral/serving';
+import { GrantLeases, InstanceChecks, LeaseClock, LeaseKeeper, Presence } from '@corral/serving';
 import { type Mutant, replacing } from './mutant.js';
 
 const AVAILABILITIES = '/corral/registry/availability';

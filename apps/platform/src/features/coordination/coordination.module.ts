@@ -1,5 +1,5 @@
 import { COORDINATION, HOLDING_KINDS, HOLDINGS, JOBS } from '@corral/api/internal';
-import { GrantLeases } from '@corral/presence';
+import { GrantLeases } from '@corral/serving';
 import { Inject, Module, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
 import { LOG } from '../../core/core.tokens.js';

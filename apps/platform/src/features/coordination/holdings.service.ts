@@ -10,8 +10,8 @@ import {
   theLock,
   znodeOf,
 } from '@corral/api/internal';
-import { type GrantLease, GrantLeases, LeaseEndedError } from '@corral/presence';
-import { ownerOf, readable } from '@corral/serving';
+import { type GrantLease, LeaseEndedError } from '@corral/presence';
+import { GrantLeases, ownerOf, readable } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';

@@ -8,9 +8,9 @@ import {
 } from '@corral/api/internal';
 import { BadVersionError } from '@corral/client';
 import { layoutOf, writeUnlessChanged } from '@corral/failover/internal';
-import { type GrantLease, GrantLeases, type HolderData, LeaseEndedError } from '@corral/presence';
+import { type GrantLease, type HolderData, LeaseEndedError } from '@corral/presence';
 import { compareAndSet } from '@corral/recipes/internal';
-import { ownerOf } from '@corral/serving';
+import { GrantLeases, ownerOf } from '@corral/serving';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { ApiService, type Served, type ServedCall } from '../../core/operations/api.service.js';

@@ -1,5 +1,5 @@
 import { SHARDING } from '@corral/api/internal';
-import { GrantLeases } from '@corral/presence';
+import { GrantLeases } from '@corral/serving';
 import { LeasedWorkers } from '@corral/sharding/internal';
 import { Inject, Injectable, Module } from '@nestjs/common';
 import type { Logger } from 'pino';

@@ -1,5 +1,5 @@
 import { type Client, isConnected, type Timers } from '@corral/client';
-import { StoredLeases } from '@corral/presence';
+import { StoredLeases } from '../presence/clock/stored-leases.js';
 
 /**
  * Times the TTL checks of instances without a session. Each report renews a lease. As with every other lease, the time stands still while

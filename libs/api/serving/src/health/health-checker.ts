@@ -1,6 +1,6 @@
 import { removeRecord } from '@corral/api/internal';
 import { type Client, isConnected, type Timers } from '@corral/client';
-import { WorkingTime } from '@corral/presence';
+import { WorkingTime } from '../presence/clock/working-time.js';
 import { type Logger, messageOf } from '@corral/primitives';
 import type { HealthCheckSpec, Registry, ServiceChange, ServiceInstance, ServiceView } from '@corral/registry';
 import {

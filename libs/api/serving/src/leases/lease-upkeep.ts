@@ -1,7 +1,9 @@
 import { type Client, ClientClosedError, type Timers, UnimplementedError } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
-import { largeFleet, type LeaseSearch, Presence, REVOKED_GRACE_MS } from '@corral/presence';
+import { largeFleet } from '../presence/roll-calls/roll-calls.js';
+import { type LeaseSearch, Presence } from '../presence/roll-calls/presence.js';
+import { REVOKED_GRACE_MS } from '../presence/grants/grant-leases.js';
 import { type Logger, NO_SESSION, Queue } from '@corral/primitives';
 import { limits } from '@corral/registry/internal';
 import type { LeaseOwners } from './lease-owners.js';

@@ -11,7 +11,8 @@ import {
   readEach,
 } from '@corral/live-config/internal';
 import { nodeName } from '@corral/model';
-import { type LeaseSearch, type PlatformMembership, Presence } from '@corral/presence';
+import { type LeaseSearch, Presence } from '../presence/roll-calls/presence.js';
+import { type PlatformMembership } from '@corral/presence';
 import { hash64, type Logger } from '@corral/primitives';
 import { keepTrying, pauseUnlessAborted, type RetryPolicy } from '@corral/timing';
 import { HOLDER, type HostingParts, type HowEnded, recordEnding } from './end-record.js';

@@ -5,7 +5,7 @@
  * failure (`failureOf`), or if evidence is still missing at its timeout (`missingEvidence`). Only a manual stage without a gate, and the
  * first release of an application that does not run yet, can pass without a canary. Such a manual stage has no timeout either.
  *
- * The judge does no I/O. In each round, `controller.ts` reads the facts, asks the judge for a step, and stores the new state (`state.ts`)
+ * The judge does no I/O. In each round, `controller.ts` reads the facts, asks the judge for a step, and stores the new state (`rollout-state.ts`)
  * in the `current` znode. From that state, each subscriber computes whether the stage includes it (`select.ts`). `seats.ts` chooses the
  * canaries, `soak-evidence.ts` reads their reports, and `gate-watch.ts` decides which answers of the gate are about the release.
  */

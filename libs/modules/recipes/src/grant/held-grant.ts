@@ -6,7 +6,7 @@
  * and the servers reject it if it carries the grant's fence.
  *
  * `../contenders/contender-queue.ts` orders the contenders, `session-guard.ts` obtains the confirmations, and `clockedSignal` covers a
- * process that wakes from a stall. For processes without a session, see `libs/modules/presence/src/grants/grant-leases.ts`.
+ * process that wakes from a stall. For processes without a session, see `libs/api/serving/src/presence/grants/grant-leases.ts`.
  */
 
 import { type Client, type Fence, NoNodeError, type WatchEvent } from '@corral/client';

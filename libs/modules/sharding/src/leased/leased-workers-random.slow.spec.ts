@@ -2,7 +2,8 @@
 import { expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
 import fc from 'fast-check';
-import { GrantLeases, LeaseEndedError } from '@corral/presence';
+import { GrantLeases } from '@corral/serving';
+import { LeaseEndedError } from '@corral/presence';
 import type { Holding } from '../protocol/group-state.js';
 import { type Actor, GROUP, ShardingStage } from '../sharding-stage.fake.js';
 import { type LeasedWorker, LeasedWorkers } from './leased-workers.js';

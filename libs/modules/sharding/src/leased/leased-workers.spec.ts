@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Client } from '@corral/client';
-import { GrantLeases, LeaseEndedError } from '@corral/presence';
+import { GrantLeases } from '@corral/serving';
+import { LeaseEndedError } from '@corral/presence';
 import { deleteGroup } from '../group/delete-group.js';
 import { type Actor, GROUP, PATIENCE_MS, ShardingStage } from '../sharding-stage.fake.js';
 import type { Holdings } from '../protocol/group-state.js';

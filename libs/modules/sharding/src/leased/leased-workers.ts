@@ -1,6 +1,6 @@
 import { BadVersionError, type CallOptions, type Client } from '@corral/client';
-import { Mutex } from '@corral/recipes';
-import { type GrantLease, type GrantLeases, type HolderData, LeaseEndedError } from '@corral/presence';
+import { type Grant, Mutex } from '@corral/recipes';
+import { type GrantLease, type HolderData, LeaseEndedError, type LeaseTerms } from '@corral/presence';
 import { UnknownGroupError } from '../group/errors.js';
 import type { Worker } from '../model/worker.js';
 import type { Holdings } from '../protocol/group-state.js';
@@ -43,6 +43,14 @@ export interface LeasedWorker {
   readonly ageMs: number;
 }
 
+/** The platform's leases, on which a worker holds its place. */
+interface Leases {
+  keep(grant: Grant, terms: LeaseTerms): Promise<GrantLease>;
+  find(leaseId: string): Promise<GrantLease>;
+  renew(lease: GrantLease, holder: HolderData): Promise<number | undefined>;
+  release(lease: GrantLease): Promise<void>;
+}
+
 const NONE: Holdings = new Map();
 
 /**
@@ -53,9 +61,9 @@ const NONE: Holdings = new Map();
  */
 export class LeasedWorkers {
   readonly #client: Client;
-  readonly #leases: GrantLeases;
+  readonly #leases: Leases;
 
-  constructor(client: Client, leases: GrantLeases) {
+  constructor(client: Client, leases: Leases) {
     this.#client = client;
     this.#leases = leases;
   }

@@ -1,7 +1,7 @@
 import { TestEnsemble } from '@corral/client/testing';
 import { silentLogger } from '@corral/primitives';
 import { expect, it } from '@jest/globals';
-import { PlatformMembership } from '../platforms/platform-membership.js';
+import { PlatformMembership } from '@corral/presence';
 import { Presence } from './presence.js';
 
 const TTL_MS = 1000;

@@ -49,6 +49,15 @@ export interface LeaseRecord extends LeaseTerms {
   readonly fence: Fence;
 }
 
+/** The data to store in the znode of a lease's holder. */
+export interface HolderData {
+  readonly data: Buffer;
+  /** The last version of the znode that the caller knows of. */
+  readonly version: number;
+  /** Whether the caller has read that the znode already has this data. */
+  readonly isStored?: boolean;
+}
+
 export function encodeLease({ fence, host, id, owner, ttlMs }: LeaseRecord): string {
   return encodeRecord({ id, ttlMs, fence, owner, host });
 }

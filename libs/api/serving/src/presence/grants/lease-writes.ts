@@ -13,7 +13,7 @@ import {
 import { childPath, parentPath } from '@corral/model';
 import { GrantLostError } from '@corral/recipes';
 import { type HeldGrant, leasedPath, leave, revokedPath } from '@corral/recipes/internal';
-import { decodeLease, encodeLease, type LeaseRecord, type LeaseTerms } from './lease.js';
+import { decodeLease, encodeLease, type LeaseRecord, type LeaseTerms } from '@corral/presence';
 
 /**
  * While no process ends leases, the servers delete a lease this long after its time is over. An Apache ZooKeeper leader goes by its wall

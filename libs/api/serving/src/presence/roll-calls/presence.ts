@@ -12,7 +12,7 @@ import { type Client, type ConnectionState, isConnected, type Timers } from '@co
 import type { Logger } from '@corral/primitives';
 import { LeaseClock, type Moment } from '../clock/lease-clock.js';
 import { PATIENCE_MS_WHILE_BEHIND, WorkingTime } from '../clock/working-time.js';
-import type { PlatformMembership } from '../platforms/platform-membership.js';
+import type { PlatformMembership } from '@corral/presence';
 import { type Doubt, type RollCallReport, rollCallReportIn, RollCalls } from './roll-calls.js';
 
 const RETRY_MS = 1000;

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { type Client, FencedError, type Logger } from '@corral/client';
 import { OpCode } from '@corral/model';
 import { GrantLeases } from './grant-leases.js';
-import { type GrantLease, LeaseEndedError } from './lease.js';
+import { type GrantLease, LeaseEndedError } from '@corral/presence';
 
 const PATH = '/locks/report';
 const TTL_MS = 20_000;

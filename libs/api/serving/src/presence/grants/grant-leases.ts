@@ -8,12 +8,13 @@ import { StoredLeases } from '../clock/stored-leases.js';
 import {
   decodeLease,
   type GrantLease,
+  type HolderData,
   LeaseEndedError,
   type LeaseRecord,
   LEASES_PATH,
   type LeaseTerms,
   TooManyLeasesError,
-} from './lease.js';
+} from '@corral/presence';
 import { LeaseWrites, ORPHANED_MS } from './lease-writes.js';
 
 /** A lease is kept this much longer than its holder was told, to allow for the time that the reply takes to reach the holder. */
@@ -36,15 +37,6 @@ export interface GrantLeasesOptions {
 }
 
 const OPTIONS: OptionNames<GrantLeasesOptions> = { root: true, logger: true, isBehind: true };
-
-/** The data to store in the znode of a lease's holder. */
-export interface HolderData {
-  readonly data: Buffer;
-  /** The last version of the znode that the caller knows of. */
-  readonly version: number;
-  /** Whether the caller has read that the znode already has this data. */
-  readonly isStored?: boolean;
-}
 
 interface KnownLease {
   record: LeaseRecord;
