@@ -72,12 +72,22 @@ class GroupOfNats extends ServerNats {
 
 class ServerMqtt extends Backlog {
   override listen(ready: () => void): void {
-    const client = { options: { clean: false }, handleMessage: (_packet: object, done: () => void) => done() };
+    const client = {
+      options: { clean: false },
+      handleMessage: (_packet: object, done: () => void) => done(),
+      subscribe: (topic: string) => note(`subscribe ${topic}`),
+    };
     this.bindEvents(client);
     super.listen(ready);
     client.handleMessage({ qos: 1 }, () => note('acknowledge'));
   }
-  bindEvents(_client: object): void {}
+  bindEvents(_client: { subscribe(topic: string): void }): void {}
+}
+
+class GroupOfMqtt extends ServerMqtt {
+  override bindEvents(client: { subscribe(topic: string): void }): void {
+    for (const topic of ['$share/mailers/mail', 'news']) client.subscribe(topic);
+  }
 }
 
 @Controller()
@@ -133,6 +143,18 @@ it('a subscriber of NATS without a queue group misses no broadcast during its ho
   hybrid.connectMicroservice({ strategy: new ServerNats() });
   await hybrid.startAllMicroservices();
   expect(steps).toEqual(['subscribe']);
+});
+
+it('a consumer of MQTT takes a shared subscription only after its hooks, and any other at once', async () => {
+  const hybrid = await create();
+  hybrid.connectMicroservice({ strategy: new GroupOfMqtt() });
+  await hybrid.startAllMicroservices();
+  await hybrid.init();
+  expect(steps.filter((step) => /^(?:subscribe|open)/.test(step))).toEqual([
+    'subscribe news',
+    'open',
+    'subscribe $share/mailers/mail',
+  ]);
 });
 
 it('a consumer that shuts down during its hooks never joins its group', async () => {

@@ -29,6 +29,7 @@ type MqttListener = (topic: string, payload: unknown, packet: MqttPacket) => voi
 interface MqttClient {
   readonly options: { readonly clean?: boolean };
   handleMessage(packet: MqttPacket, done: (error?: Error) => void): void;
+  subscribe(topic: string, ...options: unknown[]): unknown;
   unsubscribe(topics: string[], done: () => void): void;
   listeners(event: 'message'): MqttListener[];
   removeAllListeners(event: 'message'): void;
@@ -126,7 +127,17 @@ function mqtt(server: Internals, gate: ConsumerGate): StopConsuming {
   const bindEvents = server.bindEvents.bind(server);
   server.bindEvents = (client: MqttClient) => {
     if (client.options.clean === false) client.handleMessage = gate.hold(client.handleMessage.bind(client));
-    return bindEvents(client);
+    const subscribe = client.subscribe.bind(client);
+    // A shared subscription is MQTT's kind of group.
+    client.subscribe = (topic, ...options) =>
+      topic.startsWith('$share/')
+        ? gate.joinWhenOpen(() => subscribe(topic, ...options))
+        : subscribe(topic, ...options);
+    try {
+      return bindEvents(client);
+    } finally {
+      client.subscribe = subscribe;
+    }
   };
   return () => stopMqtt(server);
 }
