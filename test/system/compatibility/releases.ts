@@ -8,6 +8,7 @@ export const RELEASES = [
   'c9dccdce',
   'a77f2780',
   '0688b862c',
+  '479caee1d',
 ] as const;
 
 export type Release = (typeof RELEASES)[number];
@@ -19,6 +20,9 @@ export const isLast = (release: Release): boolean => release === LAST_RELEASE;
 
 export const isSince = (release: Release, first: Release): boolean =>
   RELEASES.indexOf(release) >= RELEASES.indexOf(first);
+
+/** The flag that names the members. The first releases know only `--connect`, and 0.7.0 knows only `--server`. */
+export const serverFlagOf = (release: Release): string => (isSince(release, '263d0b71') ? '--server' : '--connect');
 
 /** The releases that the tests build: all, or those that `CORRAL_RELEASES` lists, separated by commas. `latest` names the last one. */
 export function selectedReleases(): readonly Release[] {

@@ -4,7 +4,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -21,7 +21,6 @@ import { buildRelease, type BuiltRelease } from './build-release.js';
 import { consulKeysSuite } from './consul-keys.suite.js';
 import { coordinationSuite } from './coordination.suite.js';
 import { failoverAgentsSuite } from './failover-agents.suite.js';
-import { jobScopeSuite } from './job-scope.suite.js';
 import { LAST_RELEASE } from './releases.js';
 import { rolloutsSuite } from './rollouts.suite.js';
 import { CANARIED, LARGEST_METADATA, NAME, programOf } from './service-data.js';
@@ -59,7 +58,6 @@ describe('the last release', () => {
   failoverAgentsSuite(() => built, true, true);
   rolloutsSuite(() => built);
   consulKeysSuite(() => built, true, true);
-  jobScopeSuite(() => built);
 });
 
 function ensembleSuite(): void {
@@ -252,11 +250,10 @@ function ensembleSuite(): void {
     await started.stop('SIGKILL');
   });
 
-  it("has a program that runs on today's libraries, with the changelog's upgrade step for jobs", async () => {
+  it("has a program that runs on today's libraries", async () => {
     const site = mkdtempSync(join(directory, 'today-'));
     symlinkSync(join(repositoryRoot(), 'node_modules'), join(site, 'node_modules'));
-    const text = await readFile(join(repositoryRoot(), program), 'utf8');
-    await writeFile(join(site, 'service.mjs'), text.replaceAll("scope: 'cluster'", '$&, hasSchedule: false'));
+    copyFileSync(join(repositoryRoot(), program), join(site, 'service.mjs'));
     const started = startService(relative(repositoryRoot(), join(site, 'service.mjs')), 'today');
     await sees({ vat: 19, healthy: ['own'], holdsLock: true }, started);
     await started.stop('SIGKILL');

@@ -1,12 +1,14 @@
 /** What the tests store beside the program of a release. */
-import { isSince, type Release } from './releases.js';
+import type { Release } from './releases.js';
 
 export const NAME = 'shop';
 export const CANARIED = `config/namespaces/${NAME}/applications/web`;
 
-/** Returns the path of the release's service. Later releases have the same calls as 0.4.0, so they share a program. */
-export const programOf = (release: Release): string =>
-  `test/system/compatibility/programs/${isSince(release, 'c9dccdce') ? 'c9dccdce' : release}.mjs`;
+/** Returns the path of the release's service. 0.5.0 and 0.6.0 have the same calls as 0.4.0, so they share its program. */
+export function programOf(release: Release): string {
+  const writtenFor = release === 'a77f2780' || release === '0688b862c' ? 'c9dccdce' : release;
+  return `test/system/compatibility/programs/${writtenFor}.mjs`;
+}
 
 /** Release 0.1.0b could store these oversized values. Later releases reject new ones. */
 export const OVERSIZED = {

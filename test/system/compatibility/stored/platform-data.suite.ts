@@ -11,6 +11,7 @@ import { type RunningServer, startCorral, TestProcess } from '../../../harness/i
 import { repositoryRoot } from '../../../harness/repository.js';
 import { until } from '../../../harness/until.js';
 import type { BuiltRelease } from '../build-release.js';
+import { isSince, serverFlagOf } from '../releases.js';
 import type { Origin } from './origin.js';
 
 const TODAY = join(repositoryRoot(), 'apps/cli/bin/corral.js');
@@ -28,6 +29,7 @@ const GRANTS = { ann: '--role admin --namespace * --services *', bob: '--role wr
 type Caller = keyof typeof GRANTS;
 
 export function platformDataSuite(origin: Origin): void {
+  const createToken = isSince(origin.release, '479caee1d') ? 'token create' : 'token';
   describe('with a secured platform', () => {
     let directory: string;
     let server: RunningServer | undefined;
@@ -77,7 +79,7 @@ export function platformDataSuite(origin: Origin): void {
       platform = await PlatformProcess.start({
         mainFile,
         directory,
-        commandLine: ['platform', mainFile === TODAY ? '--server' : '--connect', hosts],
+        commandLine: ['platform', mainFile === TODAY ? '--server' : serverFlagOf(origin.release), hosts],
         environment,
       });
       url = platform.url;
@@ -99,7 +101,7 @@ export function platformDataSuite(origin: Origin): void {
       writeFileSync(join(directory, 'keys.txt'), `key-1:${randomBytes(32).toString('base64')}\n`, { mode: 0o600 });
       writeFileSync(join(directory, 'tokens.yaml'), 'tokens:\n', { mode: 0o600 });
       for (const caller of ['ann', 'bob'] as const) {
-        const { stderr, stdout } = await corral(old, `token ${caller} ${GRANTS[caller]}`);
+        const { stderr, stdout } = await corral(old, `${createToken} ${caller} ${GRANTS[caller]}`);
         appendFileSync(join(directory, 'tokens.yaml'), stdout);
         tokens[caller] = /\S{32,}/.exec(stderr)![0];
       }

@@ -72,7 +72,10 @@ async function storeThroughPlatform(site: Site, release: Release): Promise<Answe
 async function store(site: Site, release: Release, { directory, mainFile }: BuiltRelease): Promise<Answers> {
   const inSite = (name: string): string => join(site.directory, name);
   const stopServer = await site.startServer(mainFile);
-  const platform = await site.startPlatform(mainFile, isSince(release, 'd3729813') ? ANY_PORTS : PORTS_WITHOUT_DNS);
+  const platform = await site.startPlatform(
+    { release, mainFile },
+    isSince(release, 'd3729813') ? ANY_PORTS : PORTS_WITHOUT_DNS,
+  );
   // The programs import the libraries of the release through this link.
   symlinkSync(join(directory, 'node_modules'), inSite('node_modules'));
   copyFileSync(join(repositoryRoot(), programOf(release)), inSite('service.mjs'));

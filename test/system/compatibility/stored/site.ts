@@ -3,6 +3,7 @@ import { Client } from '@corral/client';
 import { startCorral, TestProcess } from '../../../harness/index.js';
 import { until } from '../../../harness/until.js';
 import { ANY_PORTS, PlatformProcess } from '../../e2e/platform/platform-process.js';
+import { type Release, serverFlagOf } from '../releases.js';
 import { NAME } from '../service-data.js';
 
 export const CLOSED_ADDRESS = '127.0.0.1:28599';
@@ -28,10 +29,13 @@ export class Site {
     return (signal) => client.close().then(() => server.stop(signal));
   }
 
-  async startPlatform(mainFile?: string, environment: Record<string, string> = ANY_PORTS): Promise<PlatformProcess> {
-    // The first releases know only `--connect`.
-    const commandLine = ['platform', mainFile === undefined ? '--server' : '--connect', this.hosts];
-    const platform = await PlatformProcess.start({ mainFile, commandLine, environment });
+  /** Starts today's platform, or that of a release. */
+  async startPlatform(
+    old?: { readonly release: Release; readonly mainFile: string },
+    environment: Record<string, string> = ANY_PORTS,
+  ): Promise<PlatformProcess> {
+    const commandLine = ['platform', old === undefined ? '--server' : serverFlagOf(old.release), this.hosts];
+    const platform = await PlatformProcess.start({ mainFile: old?.mainFile, commandLine, environment });
     this.ends.push(() => platform.stop('SIGKILL'));
     this.url = platform.url;
     return platform;
