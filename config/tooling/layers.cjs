@@ -261,9 +261,9 @@ const layers = {
   console: {
     floor: 'app',
     home: 'apps/console',
-    // Only the types of these packages are imported, and the entry point `rules` of serving.
-    mayImport: ['registry', 'live-config', 'failover', 'sharding', 'api', 'serving'],
-    typesOf: ['platform'],
+    // The console imports only the entry point `rules` of serving, and the generated types of the API.
+    mayImport: ['serving'],
+    typesOf: ['platform-client'],
     npm: [],
     bundled: [
       '@codemirror/lang-json',

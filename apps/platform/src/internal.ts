@@ -3,7 +3,6 @@ import type * as recorder from './features/events/recorder/index.js';
 import type { startPlatformOn as start } from './platform.js';
 
 export { EVERYTHING } from '@corral/serving';
-export type * from './answers.js';
 export type { Host } from './core/host/host.js';
 export { parseWholeTokenFile, readTokenFile, TokenFileStore } from './core/security/token-file-store.js';
 export { hashToken, makeToken } from './core/security/token-hash.js';

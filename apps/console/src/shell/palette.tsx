@@ -1,5 +1,3 @@
-import type { JobList } from '@corral/api';
-import type { HostList, SearchMatches } from '@corral/platform/internal';
 import { ActionIcon, Tooltip } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { Spotlight, spotlight, type SpotlightActionData } from '@mantine/spotlight';
@@ -29,9 +27,9 @@ export function PaletteButton(): React.JSX.Element {
 function usePlaces(openCount: number): SpotlightActionData[] {
   const [, navigate] = useLocation();
   const [isOpened, after] = [openCount > 0, { after: openCount }];
-  const { data } = useAnswer<{ services: readonly string[] }>('v1/registry/services', after);
-  const hosts = useAnswer<HostList>(isOpened ? 'v1/overview/hosts' : undefined, after).data?.hosts ?? [];
-  const jobs = useAnswer<JobList>(isOpened ? 'v1/jobs' : undefined, after).data?.jobs ?? [];
+  const { data } = useAnswer('/v1/registry/services', after);
+  const hosts = useAnswer('/v1/overview/hosts', { ...after, isEnabled: isOpened }).data?.hosts ?? [];
+  const jobs = useAnswer('/v1/jobs', { ...after, isEnabled: isOpened }).data?.jobs ?? [];
   const entriesOf = (
     description: string,
     icon: string,
@@ -75,7 +73,7 @@ export function Palette(): React.JSX.Element {
   }));
   const [query, setQuery] = useState('');
   const [text] = useDebouncedValue(query.trim(), TYPING_MS);
-  const found = useAnswer<SearchMatches>(text === '' ? undefined : path`v1/overview/search?text=${text}`);
+  const found = useAnswer('/v1/overview/search', { query: { text }, isEnabled: text !== '' });
   const matches = (found.data?.matches ?? []).map(({ kind, name, id = '', address = '' }) => ({
     id: `${kind}-${name}-${id}`,
     label: kind === 'application' ? name : id,

@@ -1,4 +1,3 @@
-import type { Me } from '@corral/platform/internal';
 import {
   Alert,
   Anchor,
@@ -31,7 +30,7 @@ const REFRESH_MS = 15_000;
 /** Asks the platform who is there, and for a token if the platform wants one. */
 export function SignedIn({ children }: { readonly children: ReactNode }): React.JSX.Element {
   const queries = useQueryClient();
-  const { data, problem, reload } = useAnswer<Me>('v1/me', { refreshMs: REFRESH_MS });
+  const { data, problem, reload } = useAnswer('/v1/me', { refreshMs: REFRESH_MS });
   useEffect(
     () =>
       onTokenChange(() => {

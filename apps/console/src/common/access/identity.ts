@@ -1,7 +1,6 @@
-import type { Me } from '@corral/platform/internal';
-import type { Grant, Role } from '@corral/serving';
 import { hasRole, type Subject as PlatformSubject } from '@corral/serving/rules';
 import { createContext, useContext } from 'react';
+import type { Grant, Me, Role } from '../api/types.js';
 
 /** Set by the shell, once the platform has said who is there. */
 export const IdentityContext = createContext<Me>({

@@ -1,3 +1,5 @@
+import type { FieldProblem, ProblemDocument } from './types.js';
+
 /** Why a request failed, as the platform says it (RFC 9457), or because there was no answer. */
 export class Problem extends Error {
   override readonly name = 'Problem';
@@ -22,22 +24,9 @@ export class Problem extends Error {
   }
 }
 
-/** A field that is wrong. */
-export interface FieldProblem {
-  readonly field: string;
-  readonly message: string;
-}
-
-interface ProblemDocument {
-  readonly type?: string;
-  readonly title?: string;
-  readonly detail?: string;
-  readonly errors?: readonly FieldProblem[];
-}
-
 /** The problem that an answer describes. */
 export async function problemOf(response: Response): Promise<Problem> {
-  const document = (await response.json().catch(() => ({}))) as ProblemDocument;
+  const document = (await response.json().catch(() => ({}))) as Partial<ProblemDocument>;
   const kind = document.type?.split(':').at(-1) ?? 'unknown';
   const detail = document.detail ?? document.title ?? `the platform answered with status ${response.status}`;
   return new Problem(response.status, kind, detail, document.errors, document as Record<string, unknown>);

@@ -16,7 +16,7 @@ export interface RequestOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Makes a path of names that may contain anything: path`v1/registry/services/${service}`. */
+/** Makes the path of a page from names that may contain anything: path`/services/${service}`. */
 export function path(parts: TemplateStringsArray, ...names: readonly (string | number)[]): string {
   return parts.reduce((whole, part, i) => `${whole}${encodeURIComponent(names[i - 1] ?? '')}${part}`);
 }
@@ -49,9 +49,9 @@ export async function send(to: string, options: RequestOptions = {}): Promise<Re
   return response;
 }
 
-/** Asks the platform and reads the JSON of the answer. @throws Problem */
-export async function request<T>(to: string, options: RequestOptions = {}): Promise<T> {
+/** Asks the platform and reads the JSON of the answer. Views use `call`, which knows its type. @throws Problem */
+export async function request(to: string, options: RequestOptions = {}): Promise<unknown> {
   const signal = AbortSignal.any([AbortSignal.timeout(REQUEST_MS_MAX), ...(options.signal ? [options.signal] : [])]);
   const response = await send(to, { ...options, signal });
-  return (response.status === 204 ? undefined : await response.json()) as T;
+  return response.status === 204 ? undefined : response.json();
 }

@@ -1,9 +1,11 @@
-import type { EventPage, TimelineEvent } from '@corral/api';
+import type { RequestInput } from '@corral/platform-client';
 import { Alert, Anchor, Skeleton, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from 'wouter';
+import { call } from '../api/call.js';
 import { asProblem } from '../api/problem.js';
-import { path, request } from '../api/request.js';
+import { path } from '../api/request.js';
+import type { EventPage, TimelineEvent } from '../api/types.js';
 import type { Answer } from '../api/use-answer.js';
 import { Card } from '../ui/card.js';
 import { ProblemNotice } from '../ui/problem-notice.js';
@@ -94,18 +96,25 @@ interface EventSelection {
 export function useEvents(selection: EventSelection): Pick<Answer<EventPage>, 'data' | 'problem'> {
   const { data, error } = useQuery({
     queryKey: ['events', selection],
-    queryFn: ({ signal }) => request<EventPage>(`v1/events?${queryOf(selection)}`, { signal }),
+    queryFn: ({ signal }) => call('get', '/v1/events', { query: queryOf(selection), signal }),
     refetchInterval: REFRESH_MS,
     retry: false,
   });
   return { data, problem: error === null ? undefined : asProblem(error) };
 }
 
-function queryOf({ periodMs, ...fields }: EventSelection): string {
-  const query = new URLSearchParams({ order: 'newest' });
-  for (const [name, value] of Object.entries(fields)) if (value) query.set(name, String(value));
-  if (periodMs !== undefined) query.set('sinceMs', String(Date.now() - periodMs));
-  return query.toString();
+function queryOf(selection: EventSelection): NonNullable<RequestInput<'get', '/v1/events'>['query']> {
+  const { cursor, expand, host, kinds, limit, periodMs, service } = selection;
+  return {
+    order: 'newest',
+    service: service || undefined,
+    host: host || undefined,
+    kinds: kinds ? kinds.split(',') : undefined,
+    cursor: cursor ? Number(cursor) : undefined,
+    sinceMs: periodMs === undefined ? undefined : Date.now() - periodMs,
+    expand,
+    limit,
+  };
 }
 
 const SHOWN_MAX = 10;

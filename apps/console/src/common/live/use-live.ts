@@ -1,8 +1,19 @@
+import type { EventOf, PathWith, RequestInput } from '@corral/platform-client';
 import { useSyncExternalStore } from 'react';
+import { targetOf } from '../api/call.js';
 import { type Fold, type Live, LiveSource } from './live-source.js';
 
+/** The routes that send events. */
+type Watch = { [P in PathWith<'get'>]: [EventOf<P>] extends [never] ? never : P }[PathWith<'get'>];
+
+/** An event of a watch. */
+export type WatchEvent<P extends Watch> = Named<EventOf<P>>;
+type Named<Event> = Event extends { event: infer Kind; data: infer Data }
+  ? { readonly kind: Kind; readonly data: Data }
+  : never;
+
 /** The state that an event carries replaces the last one. */
-const replace = <T>(_state: T | undefined, { data }: { readonly data: unknown }): T => data as T;
+const replace: Fold<unknown> = (_state, { data }) => data;
 
 const sources = new Map<string, LiveSource<unknown>>();
 const SOURCES_MAX = 50;
@@ -11,11 +22,15 @@ const IDLE: Live<never> = { data: undefined, status: 'connecting', problem: unde
 const idle = { subscribe: () => () => undefined, current: () => IDLE };
 
 /**
- * Follows a `watch` of the platform; without a path, nothing. Components with the same path share one stream, and its last state is there
+ * Follows a `watch` of the platform; without an input, nothing. Components with the same path share one stream, and its last state is there
  * at once when a person comes back. `fold` is needed where events tell changes; it must be the same for the same path.
  */
-export function useLive<T>(path: string | undefined, fold: Fold<T> = replace): Live<T> {
-  const source = path === undefined ? idle : sourceOf(path, fold);
+export function useLive<P extends Watch, T = WatchEvent<P>['data']>(
+  route: P,
+  input: RequestInput<'get', P> | undefined,
+  fold?: (state: T | undefined, event: WatchEvent<P>) => T,
+): Live<T> {
+  const source = input === undefined ? idle : sourceOf(targetOf(route, input), (fold ?? replace) as Fold<T>);
   return useSyncExternalStore(source.subscribe, source.current);
 }
 

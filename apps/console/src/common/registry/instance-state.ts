@@ -1,5 +1,5 @@
-import type { ServiceInstance } from '@corral/registry';
 import type { InstanceState } from '@corral/serving/rules';
+import type { ServiceInstance } from '../api/types.js';
 
 /** What a state is called and looks like, the worst first. */
 export const INSTANCE_STATES: Readonly<Record<InstanceState, { readonly color: string; readonly meaning: string }>> = {

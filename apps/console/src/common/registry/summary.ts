@@ -1,6 +1,5 @@
-import type { ServiceSummaries, ServiceSummary } from '@corral/api';
-import type { ConditionList, ServiceCondition } from '@corral/platform/internal';
 import { useMemo } from 'react';
+import type { ServiceCondition, ServiceSummary } from '../api/types.js';
 import { useAnswer } from '../api/use-answer.js';
 import type { Live } from '../live/live-source.js';
 import { useLive } from '../live/use-live.js';
@@ -27,12 +26,12 @@ export const needsAttention = ({ condition }: ServiceStatus): boolean =>
   condition !== undefined && condition.state !== 'idle';
 
 export function useConditions(): readonly ServiceCondition[] | undefined {
-  return useAnswer<ConditionList>('v1/overview/conditions', { refreshMs: REFRESH_MS }).data?.services;
+  return useAnswer('/v1/overview/conditions', { refreshMs: REFRESH_MS }).data?.services;
 }
 
 /** All services, live. */
 export function useSummary(): Live<{ readonly services: readonly ServiceStatus[] }> {
-  const live = useLive<ServiceSummaries>('v1/registry/summary/watch');
+  const live = useLive('/v1/registry/summary/watch', {});
   const conditions = useConditions();
   return useMemo(() => {
     const byService = new Map<string, ServiceStatus>(live.data?.services.map((each) => [each.service, each]));

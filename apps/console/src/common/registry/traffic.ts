@@ -1,7 +1,7 @@
-import type { ServiceTraffic } from '@corral/api';
 import { useQueries } from '@tanstack/react-query';
 import { useIsConfirmed } from '../api/freshness.js';
-import { path, request } from '../api/request.js';
+import type { ServiceTraffic } from '../api/types.js';
+import { readOf } from '../api/use-answer.js';
 
 /** The instances count only while they are asked, which a hidden tab does not do. */
 const REFRESH_MS = 2000;
@@ -10,10 +10,9 @@ const REFRESH_MS = 2000;
 export function useTraffic(services: readonly string[]): readonly (ServiceTraffic | undefined)[] {
   const isConfirmed = useIsConfirmed();
   const queries = services.map((service) => {
-    const url = path`v1/registry/services/${service}/traffic`;
-    const queryFn = (): Promise<ServiceTraffic> => request(url);
+    const read = readOf('/v1/registry/services/{service}/traffic', { path: { service } });
     // Each answer is a new point of the chart, even if it equals the last one.
-    return { queryKey: [url], queryFn, refetchInterval: REFRESH_MS, retry: false, gcTime: 0, structuralSharing: false };
+    return { ...read, refetchInterval: REFRESH_MS, retry: false, gcTime: 0, structuralSharing: false };
   });
   return useQueries({ queries }).map(({ data, isError }) => (isConfirmed && !isError ? data : undefined));
 }

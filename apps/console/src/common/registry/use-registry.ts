@@ -1,13 +1,12 @@
-import type { HostList } from '@corral/platform/internal';
-import type { CallGraph } from '@corral/registry';
+import type { CallGraph, HostList } from '../api/types.js';
 import { type Answer, useAnswer } from '../api/use-answer.js';
 
 const REFRESH_MS = 15_000;
 
 /** Which service calls which. */
-export const useCalls = (): Answer<CallGraph> => useAnswer('v1/registry/calls', { refreshMs: REFRESH_MS });
+export const useCalls = (): Answer<CallGraph> => useAnswer('/v1/registry/calls', { refreshMs: REFRESH_MS });
 
 const HOSTS_REFRESH_MS = 5_000;
 
 /** The hosts that have instances, or have lost some lately. */
-export const useHosts = (): Answer<HostList> => useAnswer('v1/overview/hosts', { refreshMs: HOSTS_REFRESH_MS });
+export const useHosts = (): Answer<HostList> => useAnswer('/v1/overview/hosts', { refreshMs: HOSTS_REFRESH_MS });

@@ -1,6 +1,6 @@
 /** Puts counts, ids and places into words. */
-import type { EventSubject } from '@corral/api';
 import { path } from '../api/request.js';
+import type { EventSubject } from '../api/types.js';
 
 /** Where the console shows it. */
 export function placeOf({ kind, name }: EventSubject): string {

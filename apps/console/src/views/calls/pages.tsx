@@ -1,6 +1,6 @@
-import type { CallEdge } from '@corral/registry';
 import { Select, Skeleton, Text } from '@mantine/core';
 import { path } from '../../common/api/request.js';
+import type { CallEdge } from '../../common/api/types.js';
 import { CallerGaps } from '../../common/registry/caller-gaps.js';
 import { needsAttention, useSummary } from '../../common/registry/summary.js';
 import { useCalls } from '../../common/registry/use-registry.js';

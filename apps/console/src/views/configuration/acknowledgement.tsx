@@ -1,13 +1,13 @@
-import type { AcknowledgementReport, ScopeStatus } from '@corral/live-config';
 import { Alert, Button, Group, List, Text } from '@mantine/core';
 import { mdiAlertCircle, mdiCheckCircle, mdiProgressClock } from '@mdi/js';
 import { useMay } from '../../common/access/identity.js';
+import type { AcknowledgementReport, ScopeStatus } from '../../common/api/types.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { Icon } from '../../common/ui/icon.js';
 import { countOf, shortenIds } from '../../common/ui/words.js';
 import { askToRollBack } from './history/roll-back.js';
 import { isAppliedByAll } from './running.js';
-import { apiOf, type Scope } from './scope.js';
+import { APPLICATION, type Scope } from './scope.js';
 
 const REFRESH_MS = 2_000;
 const SHOWN_MAX = 5;
@@ -23,10 +23,11 @@ interface AcknowledgementProps {
  */
 export function Acknowledgement({ scope, status }: AcknowledgementProps): React.JSX.Element | null {
   const release = status.rollout?.release ?? status.release;
-  const { data: report } = useAnswer<AcknowledgementReport>(
-    release === 0 ? undefined : `${apiOf(scope)}/releases/${release}/acknowledgement`,
-    { refreshMs: REFRESH_MS },
-  );
+  const { data: report } = useAnswer(`${APPLICATION}/releases/{release}/acknowledgement`, {
+    path: { ...scope, release },
+    isEnabled: release !== 0,
+    refreshMs: REFRESH_MS,
+  });
   if (report === undefined) return null;
   const hasLosses = report.lostCount !== undefined;
   if (report.subscribers === 0 && status.rollout === undefined && !hasLosses) return null;

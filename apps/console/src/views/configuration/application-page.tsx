@@ -1,8 +1,8 @@
-import type { SubscriberList } from '@corral/api';
-import type { ScopeStatus } from '@corral/live-config';
 import { Badge, Button, Checkbox, Loader, Tabs, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../common/access/identity.js';
+import { call } from '../../common/api/call.js';
+import type { EffectiveConfiguration, ScopeStatus } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { useLive } from '../../common/live/use-live.js';
@@ -17,7 +17,7 @@ import { describeOutcome, releaseOrPropose } from './approvals/release-or-propos
 import { CompareTab } from './compare/compare-tab.js';
 import { IncomingPromotion } from './compare/incoming-promotion.js';
 import { DocumentsTab } from './documents/documents-tab.js';
-import { type Effective, EffectiveDefaults, EffectiveTab } from './effective-tab.js';
+import { EffectiveDefaults, EffectiveTab } from './effective-tab.js';
 import { HistoryTab } from './history/history-tab.js';
 import { askToGoBack } from './history/roll-back.js';
 import { KeysTab } from './keys/keys-tab.js';
@@ -25,7 +25,7 @@ import { openPolicy } from './policy-form.js';
 import { DraftBar } from './publish/draft-bar.js';
 import { LastRollout, Rollout, WatchNotice } from './rollout/rollout.js';
 import { SchemasTab } from './schemas-tab.js';
-import { apiOf, DEFAULTS, nameOf, type Scope, subjectOf } from './scope.js';
+import { APPLICATION, DEFAULTS, nameOf, type Scope, subjectOf } from './scope.js';
 import { SubscribersTab } from './subscribers-tab.js';
 
 const REFRESH_MS = 3_000;
@@ -41,10 +41,12 @@ const TABS = {
 
 /** One application: what it is configured with, how that came to be, and who has applied it. */
 export function ApplicationPage({ scope }: { readonly scope: Scope }): React.JSX.Element {
-  const { data: effective } = useLive<Effective>(
-    scope.application === DEFAULTS ? undefined : `${apiOf(scope)}/watch?secrets=masked`,
+  const { data: effective } = useLive(
+    `${APPLICATION}/watch`,
+    scope.application === DEFAULTS ? undefined : { path: scope, query: { secrets: 'masked' } },
   );
-  const { data: status, problem } = useAnswer<ScopeStatus>(`${apiOf(scope)}/status`, {
+  const { data: status, problem } = useAnswer(`${APPLICATION}/status`, {
+    path: scope,
     refreshMs: REFRESH_MS,
     after: effective,
   });
@@ -111,7 +113,7 @@ function ScopeTabs({
   scope,
   status,
   effective,
-}: ScopeProps & { readonly effective: Effective | undefined }): React.JSX.Element {
+}: ScopeProps & { readonly effective: EffectiveConfiguration | undefined }): React.JSX.Element {
   // A link that names a document opens its editor.
   const [document] = useUrlState('document');
   const [tab, setTab] = useUrlState('tab', document === '' ? 'keys' : 'documents', Object.keys(TABS));
@@ -171,10 +173,10 @@ function askToDelete(scope: Scope, release: number): void {
 function DeleteForm({ scope, release, onDone }: DeleteFormProps): React.JSX.Element {
   const [typed, setTyped] = useState('');
   const [force, setForce] = useState(false);
-  const { data } = useAnswer<SubscriberList>(`${apiOf(scope)}/subscribers`);
+  const { data } = useAnswer(`${APPLICATION}/subscribers`, { path: scope });
   const count = data?.subscribers.length ?? 0;
   const { isRunning, problem, run } = useAction(
-    () => releaseOrPropose(`${apiOf(scope)}?expectedRelease=${release}&force=${force}`, { method: 'DELETE' }),
+    () => releaseOrPropose(call('delete', APPLICATION, { path: scope, query: { expectedRelease: release, force } })),
     {
       done: (outcome) => (outcome === 'proposed' ? describeOutcome(outcome) : `Deleted ${nameOf(scope)}`),
       onDone,

@@ -1,11 +1,10 @@
-import type { AcknowledgementReport } from '@corral/live-config';
-import type { ApplicationSummary } from '@corral/platform/internal';
 import { Anchor, Badge, Button, Group, SimpleGrid, Text, TextInput } from '@mantine/core';
 import { mdiMagnify, mdiPlus } from '@mdi/js';
 import { useState } from 'react';
 import { Link, useLocation } from 'wouter';
 import { useMay } from '../../common/access/identity.js';
 import { path } from '../../common/api/request.js';
+import type { ApplicationSummary } from '../../common/api/types.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { Ago } from '../../common/ui/ago.js';
 import { Card } from '../../common/ui/card.js';
@@ -20,7 +19,7 @@ import { PendingApprovals } from './approvals/pending-approvals.js';
 import { KeySearch } from './keys/key-search.js';
 import { openPolicy } from './policy-form.js';
 import { describeRejections } from './running.js';
-import { apiOf, DEFAULTS, type Scope } from './scope.js';
+import { APPLICATION, DEFAULTS, type Scope } from './scope.js';
 import { useApplications } from './use-scopes.js';
 
 const REFRESH_MS = 10_000;
@@ -30,7 +29,7 @@ export function ConfigurationPage(): React.JSX.Element {
   const [, navigate] = useLocation();
   const [search, setSearch] = useUrlState('search');
   const may = useMay();
-  const { data, problem, reload } = useAnswer<{ namespaces: readonly string[] }>('v1/config/namespaces', {
+  const { data, problem, reload } = useAnswer('/v1/config/namespaces', {
     refreshMs: REFRESH_MS,
   });
   const summaries = useApplications();
@@ -157,7 +156,8 @@ function RejectedBadge({
   readonly scope: Scope;
   readonly release: number;
 }): React.JSX.Element | null {
-  const { data } = useAnswer<AcknowledgementReport>(`${apiOf(scope)}/releases/${release}/acknowledgement`, {
+  const { data } = useAnswer(`${APPLICATION}/releases/{release}/acknowledgement`, {
+    path: { ...scope, release },
     refreshMs: NAMESPACE_REFRESH_MS,
   });
   if (data === undefined || data.failedCount === 0) return null;

@@ -1,7 +1,8 @@
 import { Alert, Button, Code, Skeleton, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../common/access/identity.js';
-import { request } from '../../common/api/request.js';
+import { call } from '../../common/api/call.js';
+import type { EffectiveConfiguration } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
 import { CodeEditor } from '../../common/editor/lazy.js';
 import { Card } from '../../common/ui/card.js';
@@ -12,14 +13,8 @@ import { ReleaseDiff } from './history/release-diff.js';
 import { useKeys } from './keys/use-keys.js';
 import { leavesOf, MASK } from './leaves.js';
 import { runningGroups } from './running.js';
-import { apiOf, DEFAULTS, type Scope } from './scope.js';
+import { APPLICATION, DEFAULTS, type Scope } from './scope.js';
 import { useSubscribers } from './use-scopes.js';
-
-/** What an instance without profiles sees, with secrets masked. */
-export interface Effective {
-  readonly revision: string;
-  readonly values: unknown;
-}
 
 /** The documents of the application and the defaults of its namespace, merged. */
 export function EffectiveTab({
@@ -27,7 +22,8 @@ export function EffectiveTab({
   effective,
 }: {
   readonly scope: Scope;
-  readonly effective: Effective | undefined;
+  /** What an instance without profiles sees, with secrets masked. */
+  readonly effective: EffectiveConfiguration | undefined;
 }): React.JSX.Element {
   const may = useMay();
   if (effective === undefined) return <Skeleton h={200} />;
@@ -83,13 +79,10 @@ export function EffectiveDefaults({
 
 function Secret({ scope, path }: { readonly scope: Scope; readonly path: string }): React.JSX.Element {
   const [shown, show] = useState<string>();
-  const { isRunning, run } = useAction(
-    () => request<{ value: unknown }>(`${apiOf(scope)}/reveal`, { method: 'POST', body: { path } }),
-    {
-      done: () => `Revealed ${path}`,
-      onDone: ({ value }) => show(typeof value === 'string' ? value : JSON.stringify(value)),
-    },
-  );
+  const { isRunning, run } = useAction(() => call('post', `${APPLICATION}/reveal`, { path: scope, body: { path } }), {
+    done: () => `Revealed ${path}`,
+    onDone: ({ value }) => show(typeof value === 'string' ? value : JSON.stringify(value)),
+  });
   const verb = shown === undefined ? 'Reveal' : 'Hide';
   return (
     <li>

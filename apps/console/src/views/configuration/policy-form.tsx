@@ -1,11 +1,12 @@
-import type { NamespacePolicy } from '@corral/live-config';
 import { Fieldset, JsonInput, Select, Skeleton, Stack, Switch, TagsInput, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useMay } from '../../common/access/identity.js';
+import { call } from '../../common/api/call.js';
 import { asProblem } from '../../common/api/problem.js';
-import { path, request } from '../../common/api/request.js';
+import type { NamespacePolicy } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
+import { readOf } from '../../common/api/use-answer.js';
 import { Form, openForm } from '../../common/ui/form.js';
 import { describeDuration } from '../../common/ui/time.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
@@ -19,7 +20,7 @@ interface PolicyProps {
   readonly onDone: () => void;
 }
 
-const urlOf = (namespace: string): string => path`v1/config/namespaces/${namespace}/policy`;
+const POLICY = '/v1/config/namespaces/{namespace}/policy';
 
 /** Shows the rules for all releases of a namespace. An admin can change them. */
 export function openPolicy(namespace: string): void {
@@ -27,16 +28,15 @@ export function openPolicy(namespace: string): void {
 }
 
 function Policy(props: PolicyProps): React.JSX.Element {
-  const url = urlOf(props.namespace);
   // A cached policy could show rules that no longer hold.
-  const { data, error } = useQuery({ queryKey: [url], queryFn: () => request<NamespacePolicy>(url), gcTime: 0 });
+  const { data, error } = useQuery({ ...readOf(POLICY, { path: { namespace: props.namespace } }), gcTime: 0 });
   if (data !== undefined) return <PolicyForm {...props} stored={data} />;
   return error === null ? <Skeleton h={300} /> : <ProblemNotice problem={asProblem(error)} />;
 }
 
-function strategiesIn(text: string): object | undefined {
+function strategiesIn(text: string): NamespacePolicy['strategies'] | undefined {
   try {
-    return { ...(JSON.parse(text.trim() || '{}') as object) };
+    return { ...(JSON.parse(text.trim() || '{}') as NamespacePolicy['strategies']) };
   } catch {
     return undefined;
   }
@@ -57,9 +57,9 @@ function PolicyForm({
   const { isRunning, problem, run } = useAction(
     async () => {
       // Saving replaces the whole policy, and another admin may have changed a rule since the form was opened.
-      const newest = await request<NamespacePolicy>(urlOf(namespace));
+      const newest = await call('get', POLICY, { path: { namespace } });
       const body = { ...newest, ...changes, ...(edited !== undefined && { strategies }) };
-      return request(urlOf(namespace), { method: 'PUT', body });
+      return call('put', POLICY, { path: { namespace }, body });
     },
     { done: () => `Saved the policy of ${namespace}`, onDone, showsProblem: true },
   );

@@ -1,4 +1,4 @@
-import type { AcknowledgementReport, SubscriberInfo } from '@corral/live-config';
+import type { AcknowledgementReport, SubscriberInfo } from '../../common/api/types.js';
 import { countOf } from '../../common/ui/words.js';
 
 /** The subscribers that run one release over one release of the defaults. */

@@ -1,22 +1,25 @@
-import type { ReleaseInfo } from '@corral/live-config';
 import { Button, Group, Select, Skeleton, Stack, Text } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../common/access/identity.js';
-import { path } from '../../common/api/request.js';
+import { call } from '../../common/api/call.js';
+import type { Schema } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { CodeEditor } from '../../common/editor/lazy.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
 import { describeOutcome, releaseOrPropose } from './approvals/release-or-propose.js';
-import { apiOf, type Scope } from './scope.js';
+import { APPLICATION, type Scope } from './scope.js';
 
 const MERGED = '*';
 const TEMPLATE = { type: 'object', properties: {} };
 
 /** The JSON Schemas that releases are validated against: one for the merged values, and one for each document. */
 export function SchemasTab({ scope, release }: { readonly scope: Scope; readonly release: number }): React.JSX.Element {
-  const { data } = useAnswer<ReleaseInfo>(release === 0 ? undefined : `${apiOf(scope)}/releases/${release}`);
+  const { data } = useAnswer(`${APPLICATION}/releases/{release}`, {
+    path: { ...scope, release },
+    isEnabled: release !== 0,
+  });
   const [name, select] = useUrlState('schema', MERGED);
   // An edit outlives the loading of a newer release. It is published against the release that it began on.
   const [edit, setEdit] = useState<Edit>();
@@ -57,13 +60,14 @@ interface SchemaEditorProps {
 
 function SchemaEditor({ scope, release, name, isBound, edit, setEdit }: SchemaEditorProps): React.JSX.Element {
   const isEditable = useMay()('admin', { namespace: scope.namespace });
-  const url = `${apiOf(scope)}/schemas/${name === MERGED ? '_merged' : path`${name}`}`;
-  const stored = useAnswer<unknown>(isBound ? url : undefined, { after: release });
+  const route = `${APPLICATION}/schemas/{name}` as const;
+  const path = { ...scope, name: name === MERGED ? '_merged' : name };
+  const stored = useAnswer(route, { path, isEnabled: isBound, after: release });
   const { isRunning, problem, run } = useAction(
-    (schema: unknown) =>
+    (schema: Schema | undefined) =>
       schema === undefined
-        ? releaseOrPropose(url, { method: 'DELETE' })
-        : releaseOrPropose(url, { method: 'PUT', body: { schema, expectedRelease: edit?.base } }),
+        ? releaseOrPropose(call('delete', route, { path }))
+        : releaseOrPropose(call('put', route, { path, body: { schema, expectedRelease: edit?.base } })),
     { done: describeOutcome, onDone: () => setEdit(undefined), showsProblem: true },
   );
   if (isBound && stored.data === undefined)
@@ -105,9 +109,9 @@ function SchemaEditor({ scope, release, name, isBound, edit, setEdit }: SchemaEd
   );
 }
 
-function parse(text: string): { readonly schema?: unknown; readonly error?: string } {
+function parse(text: string): { readonly schema?: Schema; readonly error?: string } {
   try {
-    return { schema: JSON.parse(text) as unknown };
+    return { schema: JSON.parse(text) as Schema };
   } catch (error) {
     return { error: `Not JSON: ${(error as Error).message}` };
   }

@@ -1,5 +1,3 @@
-import { path } from '../../common/api/request.js';
-
 /** An application, or the defaults of its namespace. */
 export interface Scope {
   readonly namespace: string;
@@ -9,9 +7,8 @@ export interface Scope {
 
 export const DEFAULTS = '_defaults';
 
-/** Where the API has a scope. */
-export const apiOf = ({ application, namespace }: Scope): string =>
-  path`v1/config/namespaces/${namespace}/applications/${application}`;
+/** The routes of a scope begin with this one. A `Scope` holds its parameters. */
+export const APPLICATION = '/v1/config/namespaces/{namespace}/applications/{application}';
 
 /** How a scope is called. */
 export const nameOf = ({ application, namespace }: Scope): string =>

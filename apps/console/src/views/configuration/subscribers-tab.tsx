@@ -1,6 +1,5 @@
-import type { Subscriber } from '@corral/api';
-import type { EndedSubscriber } from '@corral/live-config';
 import { Stack, Text } from '@mantine/core';
+import type { EndedSubscriber, Subscriber } from '../../common/api/types.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Ago } from '../../common/ui/ago.js';
 import { Card } from '../../common/ui/card.js';

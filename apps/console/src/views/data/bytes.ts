@@ -1,14 +1,15 @@
+import type { ZnodeState } from '../../common/api/types.js';
+
 /** The data of a znode in the forms in which people read it. */
-import type { ZnodeState } from '@corral/platform/internal';
 
 /** The data as it is stored. */
-export function bytesOf({ data = '', encoding }: ZnodeState): Uint8Array {
+export function bytesOf({ data = '', encoding }: Partial<ZnodeState>): Uint8Array {
   if (encoding !== 'base64') return new TextEncoder().encode(data);
   return Uint8Array.from(atob(data), (character) => character.charCodeAt(0));
 }
 
 /** Returns the data as text, unless it has control characters, which only binary formats use. */
-export function textOf({ data = '', encoding }: ZnodeState): string | undefined {
+export function textOf({ data = '', encoding }: Partial<ZnodeState>): string | undefined {
   return encoding === 'utf8' && !/[^\P{Cc}\t\n\r]/u.test(data) ? data : undefined;
 }
 

@@ -1,6 +1,6 @@
-import type { ZnodeStat, ZnodeState } from '@corral/platform/internal';
 import { Button, Group, SegmentedControl, Stack, Table, Text } from '@mantine/core';
 import { useState } from 'react';
+import type { ZnodeStat, ZnodeState } from '../../common/api/types.js';
 import { CodeEditor } from '../../common/editor/lazy.js';
 import { Ago } from '../../common/ui/ago.js';
 import { Facts } from '../../common/ui/facts.js';

@@ -1,8 +1,7 @@
-import type { DescendantCount } from '@corral/platform/internal';
 import { Anchor, Breadcrumbs, Button, Group, Input, Loader, Paper, Switch, Text, TextInput } from '@mantine/core';
 import { mdiPlus } from '@mdi/js';
 import { useState } from 'react';
-import { path as apiPath, request } from '../../common/api/request.js';
+import { call } from '../../common/api/call.js';
 import { useAction } from '../../common/api/use-action.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { CodeEditor } from '../../common/editor/lazy.js';
@@ -73,8 +72,8 @@ function CreateForm({ parent, onDone }: CreateProps): React.JSX.Element {
   const [sequential, setSequential] = useState(false);
   const { isRunning, problem, run } = useAction(
     () =>
-      request<{ path: string }>('v1/znodes', {
-        method: 'POST',
+      call('post', '/v1/znodes', {
+
         body: { path: childPath(parent, name), data, sequential, createParents: true },
       }),
     { done: ({ path }) => `Created ${path}`, onDone: ({ path }) => onDone(path), showsProblem: true },
@@ -127,10 +126,10 @@ function DeleteButton({ path, onDone }: DeleteProps): React.JSX.Element {
 }
 
 function Question({ path, onDone }: DeleteProps): React.JSX.Element {
-  const { data, problem, reload } = useAnswer<DescendantCount>(apiPath`v1/znodes/count?path=${path}`);
+  const { data, problem, reload } = useAnswer('/v1/znodes/count', { query: { path } });
   const below = data?.descendants ?? 0;
   const deletion = useAction(
-    () => request(apiPath`v1/znodes?path=${path}&descendants=${below}`, { method: 'DELETE' }).catch((error: unknown) => {
+    () => call('delete', '/v1/znodes', { query: { path, descendants: below } }).catch((error: unknown) => {
       // A child may have been added since the count.
       reload();
       throw error;

@@ -1,7 +1,7 @@
-import type { ZnodeStat, ZnodeState } from '@corral/platform/internal';
 import { Alert, Button, Group } from '@mantine/core';
 import { useState } from 'react';
-import { request } from '../../common/api/request.js';
+import { call } from '../../common/api/call.js';
+import type { ZnodeStat, ZnodeState } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
 import { CodeEditor } from '../../common/editor/lazy.js';
 import { Form } from '../../common/ui/form.js';
@@ -21,7 +21,7 @@ export function EditForm({ znode: { path }, stat, initial, onEnd }: EditFormProp
   const [{ changedZxid, version }, setSeen] = useState(stat);
   const isOutdated = changedZxid !== stat.changedZxid;
   const { isRunning, problem, run } = useAction(
-    () => request('v1/znodes/data', { method: 'PUT', body: { path, data: text, version } }),
+    () => call('put', '/v1/znodes/data', { body: { path, data: text, version } }),
     { done: () => `Changed ${path}`, onDone: onEnd, showsProblem: true },
   );
   return (

@@ -1,8 +1,7 @@
-import type { ChildPage, ChildView } from '@corral/platform/internal';
 import { Loader, Text } from '@mantine/core';
 import { mdiChevronDown, mdiChevronRight } from '@mdi/js';
 import { type KeyboardEvent, useEffect, useState } from 'react';
-import { path as apiPath } from '../../common/api/request.js';
+import type { ChildView } from '../../common/api/types.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { Icon } from '../../common/ui/icon.js';
 import { childPath, lineage, nameOf } from './paths.js';
@@ -85,7 +84,8 @@ function Branch(props: BranchProps): React.JSX.Element {
 
 function Children(props: BranchProps): React.JSX.Element {
   const { level, onSelect, path } = props;
-  const { data, problem } = useAnswer<ChildPage>(apiPath`v1/znodes/children?path=${path}&limit=${SHOWN_MAX}`, {
+  const { data, problem } = useAnswer('/v1/znodes/children', {
+query: { path, limit: SHOWN_MAX },
     refreshMs: REFRESH_MS,
   });
   const indent = { paddingLeft: 14 * level + 20 };

@@ -1,10 +1,11 @@
-import type { ChildPage, ChildView, WatcherList, ZnodeStat, ZnodeState } from '@corral/platform/internal';
+import type { RequestInput } from '@corral/platform-client';
 import { Code, Group, Loader, Tabs, Text, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { mdiFileOutline, mdiFolderOutline, mdiMagnify } from '@mdi/js';
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { useRef, useState } from 'react';
 import { path as apiPath } from '../../common/api/request.js';
+import type { ChildView, ZnodeStat, ZnodeState } from '../../common/api/types.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { useLive } from '../../common/live/use-live.js';
 import { Ago } from '../../common/ui/ago.js';
@@ -31,7 +32,7 @@ export function ZnodePanel({
   readonly path: string;
   readonly onSelect: (path: string) => void;
 }): React.JSX.Element {
-  const { data, problem } = useLive<ZnodeState>(apiPath`v1/znodes/watch?path=${path}`);
+  const { data, problem } = useLive('/v1/znodes/watch', { query: { path } });
   const isFolder = data?.stat !== undefined && data.stat.sizeBytes === 0 && data.stat.childCount > 0;
   const [tab, setTab] = useUrlState('tab', '', TABS);
   if (data === undefined) return problem === undefined ? <Loader aria-label="Loading" /> : <ProblemNotice problem={problem} />;
@@ -71,11 +72,8 @@ interface ChildListProps {
 function ChildList({ path, stat, onSelect }: ChildListProps): React.JSX.Element {
   const [search, setSearch] = useState('');
   const [contains] = useDebouncedValue(search, TYPING_MS);
-  // Another number in the path makes another question of it once a child has come or gone.
-  const query = apiPath`v1/znodes/children?path=${path}&limit=${PAGE}`;
-  const pageAt = (page: number): string =>
-    `${query}&offset=${page * PAGE}${contains === '' ? '' : apiPath`&contains=${contains}`}`;
-  const first = useAnswer<ChildPage>(pageAt(0), { refreshMs: 10_000 });
+  const pageAt = (page: number): ChildQuery => ({ path, limit: PAGE, offset: page * PAGE, contains: contains || undefined });
+  const first = useAnswer('/v1/znodes/children', { query: pageAt(0), refreshMs: 10_000 });
   const box = useRef<HTMLDivElement>(null);
   const total = first.data?.total ?? 0;
   const virtualizer = useVirtualizer({
@@ -114,8 +112,10 @@ function ChildList({ path, stat, onSelect }: ChildListProps): React.JSX.Element 
   );
 }
 
+type ChildQuery = NonNullable<RequestInput<'get', '/v1/znodes/children'>['query']>;
+
 interface RowProps {
-  readonly from: string;
+ readonly from: ChildQuery;
   readonly at: number;
   readonly parent: string;
   readonly onSelect: (path: string) => void;
@@ -123,7 +123,7 @@ interface RowProps {
 
 /** Rows of a page share its answer. */
 function Row({ at, from, onSelect, parent }: RowProps): React.JSX.Element {
-  const { data } = useAnswer<ChildPage>(from);
+  const { data } = useAnswer('/v1/znodes/children', { query: from });
   const child: ChildView | undefined = data?.children[at];
   if (child === undefined) return <span className={classes['placeholder']} />;
   return (
@@ -171,7 +171,7 @@ function StatTable({
 
 /** The clients that hear of changes, beside the platform that this page comes from. */
 function Watchers({ path }: { readonly path: string }): React.JSX.Element | null {
-  const { data, problem } = useAnswer<WatcherList>(apiPath`v1/znodes/watchers?path=${path}`, { refreshMs: REFRESH_MS });
+  const { data, problem } = useAnswer('/v1/znodes/watchers', { query: { path }, refreshMs: REFRESH_MS });
   if (data === undefined) return problem === undefined ? null : <>{problem.message}</>;
   const { sessions, silent, total } = data;
   const hidden = total - sessions.length;

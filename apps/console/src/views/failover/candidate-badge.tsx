@@ -1,5 +1,5 @@
-import type { Candidate } from '@corral/failover';
 import { Badge, Tooltip } from '@mantine/core';
+import type { Candidate } from '../../common/api/types.js';
 import { shortenIds } from '../../common/ui/words.js';
 
 /** A candidate: active, ready to take over, or not. */

@@ -1,4 +1,4 @@
-import type { Transition, TransitionCause } from '@corral/failover';
+import type { Transition, TransitionCause } from '../../common/api/types.js';
 
 /** Why the active changed, and whether that was a failure. */
 export const CAUSES: Readonly<Record<TransitionCause, { readonly text: string; readonly isFailure: boolean }>> = {

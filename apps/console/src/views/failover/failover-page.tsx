@@ -1,5 +1,3 @@
-import type { ContenderInfo, HoldersState } from '@corral/api';
-import type { GroupStatus } from '@corral/failover';
 import {
   Anchor,
   Badge,
@@ -16,6 +14,7 @@ import { useMemo } from 'react';
 import { Link } from 'wouter';
 import { useIsConfirmed } from '../../common/api/freshness.js';
 import { path } from '../../common/api/request.js';
+import type { ContenderInfo, HoldersState } from '../../common/api/types.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Ago } from '../../common/ui/ago.js';
@@ -63,7 +62,7 @@ const REFRESH_MS = 3_000;
 
 /** All failover groups: who is active, who would take over. */
 function GroupList(): React.JSX.Element {
-  const { data, problem, reload } = useAnswer<{ groups: readonly string[] }>('v1/failover', { refreshMs: REFRESH_MS });
+  const { data, problem, reload } = useAnswer('/v1/failover', { refreshMs: REFRESH_MS });
   if (data?.groups.length === 0) {
     return (
       <Empty
@@ -87,7 +86,7 @@ function GroupList(): React.JSX.Element {
 }
 
 function GroupCard({ group }: { readonly group: string }): React.JSX.Element {
-  const { data, problem } = useAnswer<GroupStatus>(path`v1/failover/${group}`, { refreshMs: REFRESH_MS });
+  const { data, problem } = useAnswer('/v1/failover/{group}', { path: { group }, refreshMs: REFRESH_MS });
   const last = data?.transitions.at(-1);
   const isConfirmed = useIsConfirmed();
   const obstacle = data && obstacleIn(data);
@@ -137,25 +136,24 @@ const NAMED_MAX = 2;
 const keyOf = (name: string): string => name;
 
 function columnsFor({ name: kind }: HoldingKind): readonly Column<string>[] {
-  const of = (name: string): string => path`v1/${kind}/${name}`;
   return [
     { name: 'name', title: 'Name', sortBy: keyOf, cell: keyOf },
     {
       name: 'holders',
       title: 'Held by',
-      cell: (name) => <People name={name} from={of(name)} pick={({ holders }) => holders} isHolding />,
+      cell: (name) => <People name={name} kind={kind} pick={({ holders }) => holders} isHolding />,
     },
     {
       name: 'waiting',
       title: 'Waiting',
-      cell: (name) => <People name={name} from={of(name)} pick={({ waiting }) => waiting} />,
+      cell: (name) => <People name={name} kind={kind} pick={({ waiting }) => waiting} />,
     },
   ];
 }
 
 /** All locks, semaphores or elections, with holders and waiters. */
 function HolderTable({ kind }: { readonly kind: HoldingKind }): React.JSX.Element {
-  const { data, problem, reload } = useAnswer<{ names: readonly string[] }>(`v1/${kind.name}`, {
+  const { data, problem, reload } = useAnswer(`/v1/${kind.name}`, {
     refreshMs: HOLDER_TABLE_REFRESH_MS,
   });
   const columns = useMemo(() => columnsFor(kind), [kind]);
@@ -183,14 +181,14 @@ function HolderTable({ kind }: { readonly kind: HoldingKind }): React.JSX.Elemen
 
 interface PeopleProps {
   readonly name: string;
-  readonly from: string;
+  readonly kind: HoldingKind['name'];
   readonly pick: (holders: HoldersState) => readonly ContenderInfo[];
   readonly isHolding?: boolean;
 }
 
 /** Only rows that are seen ask for their holders, and the cells of a row share the answer. */
-function People({ from, isHolding = false, name, pick }: PeopleProps): React.JSX.Element | null {
-  const { data } = useAnswer<HoldersState>(from, { refreshMs: HOLDER_TABLE_REFRESH_MS });
+function People({ isHolding = false, kind, name, pick }: PeopleProps): React.JSX.Element | null {
+  const { data } = useAnswer(`/v1/${kind}/{name}`, { path: { name }, refreshMs: HOLDER_TABLE_REFRESH_MS });
   if (data === undefined) return null;
   const all = pick(data);
   const [revoked] = (isHolding && data.revoked) || [];

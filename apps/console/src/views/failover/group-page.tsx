@@ -1,9 +1,9 @@
-import type { Candidate, GroupStatus, Transition } from '@corral/failover';
 import { Alert, Button, Code, Group, Loader, Table, Text } from '@mantine/core';
 import { modals } from '@mantine/modals';
 import { useMay } from '../../common/access/identity.js';
+import { call } from '../../common/api/call.js';
 import { useIsConfirmed } from '../../common/api/freshness.js';
-import { path, request } from '../../common/api/request.js';
+import type { Candidate, FailoverGroup, Transition } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
 import { Ago, useNowMs } from '../../common/ui/ago.js';
 import { Card } from '../../common/ui/card.js';
@@ -85,7 +85,7 @@ export function GroupPage({ group }: { readonly group: string }): React.JSX.Elem
   );
 }
 
-function ActiveNotice({ status }: { readonly status: GroupStatus }): React.JSX.Element {
+function ActiveNotice({ status }: { readonly status: FailoverGroup }): React.JSX.Element {
   const { active, candidates } = status;
   return (
     <>
@@ -146,9 +146,9 @@ function CandidateRow({
 }
 
 /** A takeover that waits because the old active could not be fenced: only a person can know that it does no more harm. */
-function FenceNotice({ status: { candidates, group } }: { readonly status: GroupStatus }): React.JSX.Element | null {
+function FenceNotice({ status: { candidates, group } }: { readonly status: FailoverGroup }): React.JSX.Element | null {
   const may = useMay();
-  const { isRunning, run } = useAction(() => request(path`v1/failover/${group}/confirm-fenced`, { method: 'POST' }), {
+  const { isRunning, run } = useAction(() => call('post', '/v1/failover/{group}/confirm-fenced', { path: { group } }), {
     done: () => 'Another candidate may become active',
   });
   const stuck = candidates.find(({ fencingError }) => fencingError !== undefined);
@@ -180,7 +180,7 @@ function FenceNotice({ status: { candidates, group } }: { readonly status: Group
 function MaintenanceNotice({
   status: { group, maintenance },
 }: {
-  readonly status: GroupStatus;
+  readonly status: FailoverGroup;
 }): React.JSX.Element | null {
   if (maintenance === undefined) return null;
   return (
@@ -191,12 +191,12 @@ function MaintenanceNotice({
   );
 }
 
-function PauseButton({ status: { group, paused } }: { readonly status: GroupStatus }): React.JSX.Element | null {
+function PauseButton({ status: { group, paused } }: { readonly status: FailoverGroup }): React.JSX.Element | null {
   const may = useMay();
   const isPaused = paused !== undefined;
   const { isRunning, run } = useAction(
     async (pause: boolean) => {
-      await request(pause ? path`v1/failover/${group}/pause` : path`v1/failover/${group}/resume`, { method: 'POST' });
+      await call('post', pause ? '/v1/failover/{group}/pause' : '/v1/failover/{group}/resume', { path: { group } });
       return pause;
     },
     { done: (pause) => (pause ? 'Automatic failover is paused' : 'Automatic failover is resumed') },
@@ -209,7 +209,7 @@ function PauseButton({ status: { group, paused } }: { readonly status: GroupStat
   );
 }
 
-function PauseNotice({ status: { paused } }: { readonly status: GroupStatus }): React.JSX.Element | null {
+function PauseNotice({ status: { paused } }: { readonly status: FailoverGroup }): React.JSX.Element | null {
   if (paused === undefined) return null;
   return (
     <Alert color="yellow" title="Automatic failover is paused">
@@ -221,7 +221,7 @@ function PauseNotice({ status: { paused } }: { readonly status: GroupStatus }): 
 const SHOWN_MAX = 20;
 
 /** A line for each candidate, with the times in which it was active. A term that a failure began has a red edge. */
-function TermLine({ status }: { readonly status: GroupStatus }): React.JSX.Element {
+function TermLine({ status }: { readonly status: FailoverGroup }): React.JSX.Element {
   const nowMs = useNowMs();
   const terms = termsOf(status.transitions, status.active !== undefined, nowMs).slice(-SHOWN_MAX);
   const names = [...new Set([...status.candidates.map(({ id }) => id), ...terms.map(({ candidate }) => candidate)])];

@@ -1,6 +1,6 @@
-import type { GroupStatus, Readiness } from '@corral/failover';
 import { Alert, List, Text } from '@mantine/core';
 import { useIsConfirmed } from '../../common/api/freshness.js';
+import type { FailoverGroup, Readiness } from '../../common/api/types.js';
 import { countOf } from '../../common/ui/words.js';
 
 const VERDICTS: Readonly<Record<Readiness['state'], { readonly text: string; readonly color: string }>> = {
@@ -25,7 +25,7 @@ function emergenciesOf({ commitsBlocked, notSynchronous }: Readiness): { title: 
 export function ReadinessNotices({
   status: { active, readiness = UNREPORTED },
 }: {
-  readonly status: GroupStatus;
+  readonly status: FailoverGroup;
 }): React.JSX.Element {
   const { reasons, state, warnings } = useIsConfirmed() ? readiness : UNREPORTED;
   return (
@@ -63,7 +63,7 @@ function Texts({ texts }: { readonly texts: readonly string[] }): React.JSX.Elem
 export function ReadinessSummary({
   status: { readiness = UNREPORTED },
 }: {
-  readonly status: GroupStatus;
+  readonly status: FailoverGroup;
 }): React.JSX.Element {
   const { reasons, state, warnings } = useIsConfirmed() ? readiness : UNREPORTED;
   return (
@@ -83,5 +83,5 @@ export function ReadinessSummary({
 }
 
 /** Why no candidate takes over, while none is active, as a candidate reports it. */
-export const obstacleIn = ({ candidates }: GroupStatus): string | undefined =>
+export const obstacleIn = ({ candidates }: FailoverGroup): string | undefined =>
   candidates.find(({ obstacle }) => obstacle !== undefined)?.obstacle;

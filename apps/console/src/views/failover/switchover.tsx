@@ -1,14 +1,14 @@
-import type { GroupStatus } from '@corral/failover';
 import { Button, Select, Switch, Text } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../common/access/identity.js';
-import { path, request } from '../../common/api/request.js';
+import { call } from '../../common/api/call.js';
+import type { FailoverGroup } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
 import { Form, openForm } from '../../common/ui/form.js';
 import { useGroup } from './use-group.js';
 
 /** Opens the question for a planned switchover. */
-export function SwitchoverButton({ status }: { readonly status: GroupStatus }): React.JSX.Element | null {
+export function SwitchoverButton({ status }: { readonly status: FailoverGroup }): React.JSX.Element | null {
   const may = useMay();
   const { active, candidates, group } = status;
   const hasOthers = candidates.some(({ id }) => id !== active?.id);
@@ -45,8 +45,8 @@ function SwitchoverForm({ group, isForcedAtFirst, onDone }: SwitchoverFormProps)
   const risks = isForced && targets.every(({ ineligible }) => ineligible !== undefined) ? targets : [];
   const { isRunning, problem, run } = useAction(
     () =>
-      request<{ to: string }>(isForced ? path`v1/failover/${group}/failover` : path`v1/failover/${group}/switchover`, {
-        method: 'POST',
+      call('post', isForced ? '/v1/failover/{group}/failover' : '/v1/failover/{group}/switchover', {
+        path: { group },
         body: { ...(to !== null && { to }), ...(risks.length > 0 && acceptsLoss && { acceptDataLoss: true }) },
       }),
     { done: (transition) => `${transition.to} is active`, onDone, showsProblem: true },

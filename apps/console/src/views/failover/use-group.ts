@@ -1,7 +1,7 @@
-import type { GroupStatus } from '@corral/failover';
-import { path } from '../../common/api/request.js';
+import type { FailoverGroup } from '../../common/api/types.js';
 import type { Live } from '../../common/live/live-source.js';
 import { useLive } from '../../common/live/use-live.js';
 
 /** One failover group, live. */
-export const useGroup = (group: string): Live<GroupStatus> => useLive(path`v1/failover/${group}/watch`);
+export const useGroup = (group: string): Live<FailoverGroup> =>
+  useLive('/v1/failover/{group}/watch', { path: { group } });

@@ -1,6 +1,6 @@
-import type { Evacuation } from '@corral/api';
 import { Alert, Text } from '@mantine/core';
 import { useIsConfirmed } from '../../common/api/freshness.js';
+import type { Evacuation } from '../../common/api/types.js';
 import { Dot } from '../../common/ui/dot.js';
 import { Lines } from '../../common/ui/lines.js';
 

@@ -1,11 +1,13 @@
-import type { Evacuation } from '@corral/api';
 import { Button, NumberInput, Skeleton, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useIdentity } from '../../common/access/identity.js';
+import { call } from '../../common/api/call.js';
 import { asProblem } from '../../common/api/problem.js';
-import { path, request } from '../../common/api/request.js';
+import { path } from '../../common/api/request.js';
+import type { Evacuation } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
+import { readOf } from '../../common/api/use-answer.js';
 import { EventsCard } from '../../common/events/event-list.js';
 import { groupBy } from '../../common/group-by.js';
 import { CallerGaps } from '../../common/registry/caller-gaps.js';
@@ -90,16 +92,18 @@ function EvacuationCard({ host }: { readonly host: string }): React.JSX.Element 
 
 /** An old "can be switched off" is dangerous, so nothing is shown from a cache or after a failed request. */
 function Progress({ host }: { readonly host: string }): React.JSX.Element {
-  const url = path`v1/evacuations/${host}`;
   const [isUndone, setUndone] = useState(false);
-  const undo = useAction(() => request(url, { method: 'DELETE' }), {
+  const undo = useAction(() => call('delete', '/v1/evacuations/{host}', { path: { host } }), {
     done: () => `Undid the evacuation of ${host}`,
     onDone: () => setUndone(true),
   });
   const enabled = !undo.isRunning && !isUndone;
   const { data, error } = useQuery({
-    ...{ queryKey: [url], queryFn: () => request<Evacuation>(url) },
-    ...{ enabled, refetchInterval: REFRESH_MS, retry: false, gcTime: 0 },
+    ...readOf('/v1/evacuations/{host}', { path: { host } }),
+    enabled,
+    refetchInterval: REFRESH_MS,
+    retry: false,
+    gcTime: 0,
   });
   return (
     <>
@@ -117,7 +121,7 @@ function EvacuateForm({ host, close }: { readonly host: string; readonly close: 
   const [typed, setTyped] = useState<number | string>('');
   const minHealthy = typed === '' ? undefined : Number(typed);
   const put = (dryRun: boolean): Promise<Evacuation> =>
-    request(path`v1/evacuations/${host}`, { method: 'PUT', body: { dryRun, minHealthy } });
+    call('put', '/v1/evacuations/{host}', { path: { host }, body: { dryRun, minHealthy } });
   const plan = useQuery({
     queryKey: ['evacuation', host, minHealthy],
     queryFn: () => put(true),

@@ -1,6 +1,6 @@
-import type { HostView } from '@corral/platform/internal';
 import { Skeleton, Text } from '@mantine/core';
 import { path } from '../../common/api/request.js';
+import type { HostView } from '../../common/api/types.js';
 import { useHosts } from '../../common/registry/use-registry.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Dot } from '../../common/ui/dot.js';

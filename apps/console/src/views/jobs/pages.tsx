@@ -1,7 +1,7 @@
-import type { JobList } from '@corral/platform/internal';
 import { Skeleton, Text } from '@mantine/core';
 import { Route } from 'wouter';
 import { path } from '../../common/api/request.js';
+import type { JobList } from '../../common/api/types.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Ago } from '../../common/ui/ago.js';
@@ -98,7 +98,7 @@ const JOB_COLUMNS = [
 
 /** All jobs with their last run, or all stored runs of one job. */
 function JobsPage({ job }: { readonly job: string | undefined }): React.JSX.Element {
-  const { data, problem } = useAnswer<JobList>('v1/jobs', { refreshMs: REFRESH_MS });
+  const { data, problem } = useAnswer('/v1/jobs', { refreshMs: REFRESH_MS });
   const rows = data?.jobs.flatMap(({ instances, lastRunMs, name, runs }): Row[] => {
     const rowOf = (run: Job['runs'][number] | undefined): Row => ({
       name,

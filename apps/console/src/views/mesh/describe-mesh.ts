@@ -1,4 +1,4 @@
-import type { ProxyStatus, ServicePolicy } from '@corral/platform/internal';
+import type { ProxyStatus, ServicePolicy } from '../../common/api/types.js';
 
 /** A problem that one or more proxies have. */
 export interface MeshProblem {

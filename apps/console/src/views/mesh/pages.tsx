@@ -1,9 +1,9 @@
-import type { IdentityStatus, MeshStatus, ProxyStatus, ServicePolicy } from '@corral/platform/internal';
 import { Alert, Anchor, NativeSelect, SimpleGrid, Skeleton, Stack, Tabs, Text } from '@mantine/core';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { useIdentity, wholeNamespacesOf } from '../../common/access/identity.js';
 import { path } from '../../common/api/request.js';
+import type { MeshStatus, ProxyStatus, ServicePolicy } from '../../common/api/types.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { useNowMs } from '../../common/ui/ago.js';
@@ -27,8 +27,9 @@ export default function MeshPage(): React.JSX.Element {
   const granted = wholeNamespacesOf(useIdentity());
   const first = granted.includes('*') ? 'default' : (granted[0] ?? 'default');
   const [namespace, setNamespace] = useUrlState('namespace', first);
-  const known = useAnswer<{ namespaces: readonly string[] }>('v1/config/namespaces').data?.namespaces ?? [];
-  const { data, problem, reload } = useAnswer<MeshStatus>(path`v1/mesh/namespaces/${namespace}`, {
+  const known = useAnswer('/v1/config/namespaces').data?.namespaces ?? [];
+  const { data, problem, reload } = useAnswer('/v1/mesh/namespaces/{namespace}', {
+    path: { namespace },
     refreshMs: REFRESH_MS,
   });
   const release = data && (
@@ -70,7 +71,7 @@ const TITLES = { pending: 'Next authority', signing: 'Signing authority', retiri
 
 /** The trusted certificate authorities: one, or several during a rotation. */
 function Authorities(): React.JSX.Element {
-  const { data, problem, reload } = useAnswer<IdentityStatus>('v1/identity', { refreshMs: AUTHORITIES_REFRESH_MS });
+  const { data, problem, reload } = useAnswer('/v1/identity', { refreshMs: AUTHORITIES_REFRESH_MS });
   if (data?.enabled === false) {
     return <Empty title="This platform issues no certificates">Set platform.identity.enabled to use mutual TLS.</Empty>;
   }

@@ -1,4 +1,4 @@
-import type { MemberView } from '@corral/platform/internal';
+import type { MemberView } from '../../common/api/types.js';
 
 /** The leader first, then by id. */
 export function inOrder(members: readonly MemberView[]): readonly MemberView[] {

@@ -1,6 +1,3 @@
-import type { RolloutList } from '@corral/api';
-import type { Approval } from '@corral/live-config';
-import type { EnsembleSeries, EnsembleView, MemberView, ProblemList } from '@corral/platform/internal';
 import { Anchor, Badge, Group, Progress, SimpleGrid, Stack, Text } from '@mantine/core';
 import { mdiAlert, mdiCrown, mdiDatabase, mdiEye } from '@mdi/js';
 import { useMemo } from 'react';
@@ -8,6 +5,7 @@ import { Link } from 'wouter';
 import { useSees } from '../../common/access/identity.js';
 import { useIsConfirmed } from '../../common/api/freshness.js';
 import { path } from '../../common/api/request.js';
+import type { EnsembleSeries, MemberView, RolloutList } from '../../common/api/types.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { EventsCard } from '../../common/events/event-list.js';
 import { useLive } from '../../common/live/use-live.js';
@@ -32,10 +30,10 @@ const PROBLEMS_MS = 2_500;
 /** Is everything all right? */
 export function OverviewPage(): React.JSX.Element {
   const sees = useSees();
-  const ensemble = useLive<EnsembleView>('v1/ensemble/watch');
+  const ensemble = useLive('/v1/ensemble/watch', {});
   const summary = useSummary();
-  const { data: rollouts } = useAnswer<RolloutList>('v1/config/rollouts', { refreshMs: REFRESH_MS });
-  const found = useAnswer<ProblemList>('v1/overview/problems', { refreshMs: PROBLEMS_MS });
+  const { data: rollouts } = useAnswer('/v1/config/rollouts', { refreshMs: REFRESH_MS });
+  const found = useAnswer('/v1/overview/problems', { refreshMs: PROBLEMS_MS });
   // In an outage, the last known problems stay, and the verdict says that they are not confirmed.
   const isConfirmed = useIsConfirmed();
   const isChecked = found.data !== undefined || found.problem !== undefined;
@@ -74,7 +72,7 @@ const SHOWN_MAX = 20;
 
 /** Lists the proposals that wait for a second person. Nothing is shown if there are none. */
 function Approvals(): React.JSX.Element | null {
-  const { data } = useAnswer<{ approvals: readonly Approval[] }>('v1/config/approvals', {
+  const { data } = useAnswer('/v1/config/approvals', {
     refreshMs: APPROVALS_REFRESH_MS,
   });
   if (data === undefined || data.approvals.length === 0) return null;
@@ -231,7 +229,7 @@ const POINTS_MIN = 2;
 
 /** Requests and latency of the ensemble in the last 15 minutes. */
 function Traffic(): React.JSX.Element {
-  const { data } = useAnswer<EnsembleSeries>('v1/ensemble/series', { refreshMs: TRAFFIC_REFRESH_MS });
+  const { data } = useAnswer('/v1/ensemble/series', { refreshMs: TRAFFIC_REFRESH_MS });
   const points = data?.points ?? NO_POINTS;
   return (
     <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="md">

@@ -1,9 +1,8 @@
-import type { ServiceSummary } from '@corral/api';
-import type { MemberView, ProblemView } from '@corral/platform/internal';
 import { Alert, Anchor, Group, List, Text } from '@mantine/core';
 import { mdiAlertCircle, mdiCheckCircle } from '@mdi/js';
 import { Link } from 'wouter';
 import { useIsConfirmed } from '../../common/api/freshness.js';
+import type { MemberView, ProblemView, ServiceSummary } from '../../common/api/types.js';
 import { Icon } from '../../common/ui/icon.js';
 import { countOf, placeOf } from '../../common/ui/words.js';
 import { leads } from './ensemble.js';

@@ -1,5 +1,3 @@
-import type { ServiceSummaries } from '@corral/api';
-import type { ServiceCallers } from '@corral/registry';
 import { Anchor, Skeleton, Text } from '@mantine/core';
 import { useState } from 'react';
 import { Link } from 'wouter';
@@ -29,7 +27,8 @@ const STATES = {
 
 /** Who is affected when the service fails. */
 export function CallersCard({ service }: { readonly service: string }): React.JSX.Element {
-  const { data, problem } = useAnswer<ServiceCallers>(path`v1/registry/services/${service}/callers`, {
+  const { data, problem } = useAnswer('/v1/registry/services/{service}/callers', {
+    path: { service },
     refreshMs: REFRESH_MS,
   });
   const [showsAll, showAll] = useState(false);
@@ -91,7 +90,7 @@ const WORST_FIRST = ['red', 'yellow', 'teal'];
 /** Shows the services that this service calls, with their health, because a service often fails when one of them does. */
 export function DependenciesCard({ service }: { readonly service: string }): React.JSX.Element {
   const calls = useCalls();
-  const summary = useAnswer<ServiceSummaries>('v1/registry/summary', { refreshMs: DEPENDENCIES_REFRESH_MS });
+  const summary = useAnswer('/v1/registry/summary', { refreshMs: DEPENDENCIES_REFRESH_MS });
   const conditions = useConditions();
   const problem = calls.problem ?? summary.problem;
   // A dependency that was stopped on purpose is red too, because its callers fail all the same.

@@ -1,6 +1,6 @@
-import type { TimelineEvent } from '@corral/api';
 import { SegmentedControl, Skeleton, Text } from '@mantine/core';
 import { useElementSize } from '@mantine/hooks';
+import type { TimelineEvent } from '../../common/api/types.js';
 import { useEvents } from '../../common/events/event-list.js';
 import { useNowMs } from '../../common/ui/ago.js';
 import { Card } from '../../common/ui/card.js';

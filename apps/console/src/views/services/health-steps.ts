@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '@corral/api';
+import type { TimelineEvent } from '../../common/api/types.js';
 
 /** The number of healthy instances from this time on. */
 export interface HealthStep {

@@ -1,7 +1,6 @@
-import type { CheckResult } from '@corral/api';
-import type { CheckState, ServiceInstance } from '@corral/registry';
 import { stateOf } from '@corral/serving/rules';
 import { Alert, Code, Drawer, Group, Stack } from '@mantine/core';
+import type { CheckResult, CheckState, ServiceInstance } from '../../common/api/types.js';
 import { StateBadge } from '../../common/registry/state-badge.js';
 import { Ago } from '../../common/ui/ago.js';
 import { type Fact, Facts } from '../../common/ui/facts.js';

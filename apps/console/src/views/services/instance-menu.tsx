@@ -1,9 +1,9 @@
-import type { ServiceInstance } from '@corral/registry';
 import { Menu, NumberInput, Text } from '@mantine/core';
 import { mdiDotsVertical, mdiPause, mdiPlay, mdiStop, mdiWeight } from '@mdi/js';
 import { useState } from 'react';
 import { useMay } from '../../common/access/identity.js';
-import { path, request } from '../../common/api/request.js';
+import { call } from '../../common/api/call.js';
+import type { InstanceChange, ServiceInstance } from '../../common/api/types.js';
 import { type Action, useAction } from '../../common/api/use-action.js';
 import { DeferredMenu } from '../../common/ui/deferred-menu.js';
 import { Form, openForm } from '../../common/ui/form.js';
@@ -69,9 +69,10 @@ function Actions({ instance }: { readonly instance: ServiceInstance }): React.JS
 
 /** Asks first if the instance is the last healthy one of its service, or if that cannot be found out. */
 async function confirmIfLast({ id, service }: ServiceInstance, verb: string, run: () => void): Promise<void> {
-  const healthy = await request<{ instances: readonly ServiceInstance[] }>(
-    path`v1/registry/services/${service}/instances?healthy=true`,
-  ).catch(() => undefined);
+  const healthy = await call('get', '/v1/registry/services/{service}/instances', {
+    path: { service },
+    query: { healthy: true },
+  }).catch(() => undefined);
   if (healthy !== undefined && (healthy.instances.length !== 1 || healthy.instances[0]?.id !== id)) return run();
   openForm(`${verb} the last instance of ${service}?`, (close) => (
     <Form
@@ -91,12 +92,6 @@ async function confirmIfLast({ id, service }: ServiceInstance, verb: string, run
   ));
 }
 
-/** The properties of an instance that an operator can override. */
-interface InstanceChange {
-  readonly status?: 'DOWN' | 'DRAINING' | 'UP';
-  readonly weight?: number;
-}
-
 const DONE = { UP: 'is enabled', DRAINING: 'is draining', DOWN: 'is disabled' } as const;
 
 /**
@@ -112,8 +107,8 @@ function outcomeOf({ ownStatus, status }: ServiceInstance, asked: keyof typeof D
 function useInstanceChange({ id, service }: ServiceInstance): Action<InstanceChange> {
   return useAction(
     (change: InstanceChange) =>
-      request<ServiceInstance>(path`v1/registry/services/${service}/instances/${id}/availability`, {
-        method: 'PATCH',
+      call('patch', '/v1/registry/services/{service}/instances/{id}/availability', {
+        path: { service, id },
         body: change,
       }),
     {

@@ -1,9 +1,8 @@
-import type { CheckResult, Subscriber } from '@corral/api';
-import type { ServiceInstance } from '@corral/registry';
 import { type InstanceState, stateOf } from '@corral/serving/rules';
 import { Chip, Group, Text } from '@mantine/core';
 import { useMemo } from 'react';
 import { path } from '../../common/api/request.js';
+import type { CheckResult, ServiceInstance, Subscriber } from '../../common/api/types.js';
 import { groupBy } from '../../common/group-by.js';
 import { INSTANCE_STATES, ownFailureOf } from '../../common/registry/instance-state.js';
 import { StateBadge } from '../../common/registry/state-badge.js';

@@ -1,6 +1,5 @@
-import type { InstanceChanges, InstanceList } from '@corral/api';
-import type { ServiceInstance } from '@corral/registry';
-import type { LiveEvent } from '../../common/live/read-events.js';
+import type { ServiceInstance } from '../../common/api/types.js';
+import type { WatchEvent } from '../../common/live/use-live.js';
 
 /** The instances of a service as its watch tells them. */
 export interface Instances {
@@ -9,13 +8,16 @@ export interface Instances {
   readonly byId: ReadonlyMap<string, ServiceInstance>;
 }
 
-/** The state after an event of `v1/registry/services/{service}/watch`. */
-export function foldInstances(before: Instances | undefined, { kind, data }: LiveEvent): Instances {
+/** Returns the state after an event. */
+export function foldInstances(
+  before: Instances | undefined,
+  { kind, data }: WatchEvent<'/v1/registry/services/{service}/watch'>,
+): Instances {
   if (kind === 'full') {
-    const { instances, preserved } = data as InstanceList;
+    const { instances, preserved } = data;
     return { preserved, byId: new Map(instances.map((instance) => [instance.id, instance])) };
   }
-  const { preserved, added, updated, removed } = data as InstanceChanges;
+  const { preserved, added, updated, removed } = data;
   const byId = new Map(before?.byId);
   for (const instance of [...added, ...updated]) byId.set(instance.id, instance);
   for (const id of removed) byId.delete(id);

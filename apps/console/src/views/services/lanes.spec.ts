@@ -1,5 +1,5 @@
-import type { InstanceEvent } from '@corral/platform/internal';
 import { describe, expect, it } from '@jest/globals';
+import type { InstanceEvent } from '../../common/api/types.js';
 import { lanesOf } from './lanes.js';
 
 const events: readonly InstanceEvent[] = [

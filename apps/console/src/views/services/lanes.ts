@@ -1,5 +1,5 @@
-import type { InstanceEvent } from '@corral/platform/internal';
 import type { InstanceState } from '@corral/serving/rules';
+import type { InstanceEvent } from '../../common/api/types.js';
 import { groupBy } from '../../common/group-by.js';
 
 /** A time in which an instance had one state. */

@@ -1,10 +1,10 @@
-import type { CheckResult, CheckResults, SubscriberList } from '@corral/api';
-import type { ServiceInstance } from '@corral/registry';
 import { stateOf } from '@corral/serving/rules';
 import { Alert, Badge, SimpleGrid, Skeleton, Stack, Text } from '@mantine/core';
 import { useMemo } from 'react';
+import { targetOf } from '../../common/api/call.js';
 import { useIsConfirmed } from '../../common/api/freshness.js';
 import { path } from '../../common/api/request.js';
+import type { CheckResult, ServiceInstance, SubscriberList } from '../../common/api/types.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { EventList, EventsCard, useEvents } from '../../common/events/event-list.js';
 import { useLive } from '../../common/live/use-live.js';
@@ -30,7 +30,7 @@ import { type ServiceConfiguration, useConfiguration } from './use-configuration
 
 /** One service: its health, events, dependencies, callers, configuration and instances. */
 export function ServicePage({ service }: { readonly service: string }): React.JSX.Element {
-  const { data, problem } = useLive(path`v1/registry/services/${service}/watch`, foldInstances);
+  const { data, problem } = useLive('/v1/registry/services/{service}/watch', { path: { service } }, foldInstances);
   const instances = useMemo(() => [...(data?.byId.values() ?? [])], [data]);
   const checks = useChecks(service, instances);
   const [selected, select] = useUrlState('instance');
@@ -129,7 +129,8 @@ function NoInstances({
   // Gap events pass every filter but say nothing about this service, so they are left out.
   const events = data?.events.filter(({ kind }) => kind !== 'timeline.gap').slice(0, SHOWN_MAX) ?? [];
   if (data === undefined || events.length === 0) {
-    const url = new URL(path`v1/registry/services/${service}/instances`, document.baseURI).href;
+    const url = new URL(targetOf('/v1/registry/services/{service}/instances', { path: { service } }), document.baseURI)
+      .href;
     return (
       <Empty
         title={isStopped ? 'All instances have deregistered' : 'No instance is registered'}
@@ -155,7 +156,9 @@ const REFRESH_MS = 10_000;
 function useChecks(service: string, instances: readonly ServiceInstance[]): ReadonlyMap<string, CheckResult> {
   const isChecked = instances.some(({ checks, health }) => health !== 'unknown' || checks !== undefined);
   const countOf = (wanted: string): number => instances.filter(({ health }) => health === wanted).length;
-  const { data } = useAnswer<CheckResults>(isChecked ? path`v1/registry/services/${service}/checks` : undefined, {
+  const { data } = useAnswer('/v1/registry/services/{service}/checks', {
+    path: { service },
+    isEnabled: isChecked,
     refreshMs: REFRESH_MS,
     after: `${countOf('failing')} ${countOf('warning')}`,
   });

@@ -1,5 +1,3 @@
-import type { InstanceEvents } from '@corral/platform/internal';
-import { path } from '../../common/api/request.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { INSTANCE_STATES } from '../../common/registry/instance-state.js';
 import { useNowMs } from '../../common/ui/ago.js';
@@ -25,9 +23,7 @@ export function TimeLine({
   readonly onSelect: (id: string) => void;
 }): React.JSX.Element | null {
   const [minutes] = useUrlState('minutes', '60', MINUTES);
-  const { data } = useAnswer<InstanceEvents>(path`v1/registry/services/${service}/events`, {
-    after: instances,
-  });
+  const { data } = useAnswer('/v1/registry/services/{service}/events', { path: { service }, after: instances });
   const nowMs = useNowMs();
   const periodMs = Number(minutes) * MINUTE_MS;
   const lanes = lanesOf(data?.events ?? [], nowMs - periodMs, nowMs);

@@ -1,6 +1,6 @@
-import type { NamedTraffic, ServiceTraffic, TrafficFigures } from '@corral/api';
 import { SimpleGrid, Table, Text } from '@mantine/core';
 import { useEffect, useState } from 'react';
+import type { NamedTraffic, ServiceTraffic, TrafficFigures } from '../../common/api/types.js';
 import { useEvents } from '../../common/events/event-list.js';
 import { Plot } from '../../common/plot/plot.js';
 import { describeMs, describeRate, describeShare, useTraffic } from '../../common/registry/traffic.js';

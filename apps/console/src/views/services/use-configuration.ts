@@ -1,10 +1,7 @@
-import type { Subscriber, SubscriberList } from '@corral/api';
-import type { ApplicationSummaries, ApplicationSummary } from '@corral/platform/internal';
-import type { ServiceInstance } from '@corral/registry';
 import { useQueries } from '@tanstack/react-query';
 import { useMemo } from 'react';
-import { path, request } from '../../common/api/request.js';
-import { useAnswer } from '../../common/api/use-answer.js';
+import type { ApplicationSummary, ServiceInstance, Subscriber, SubscriberList } from '../../common/api/types.js';
+import { readOf, useAnswer } from '../../common/api/use-answer.js';
 
 const REFRESH_MS = 5_000;
 
@@ -22,11 +19,12 @@ const combine = (results: readonly { data: SubscriberList | undefined }[]): Serv
   results.map(({ data }) => data);
 
 export function useConfiguration(service: string): ServiceConfiguration {
-  const { data } = useAnswer<ApplicationSummaries>('v1/overview/applications', { refreshMs: REFRESH_MS });
+  const { data } = useAnswer('/v1/overview/applications', { refreshMs: REFRESH_MS });
   const applications = data?.applications.filter(({ application }) => application === service);
   const queries = (applications ?? []).map(({ namespace }) => {
-    const url = path`v1/config/namespaces/${namespace}/applications/${service}/subscribers`;
-    return { queryKey: [url], queryFn: () => request<SubscriberList>(url), refetchInterval: REFRESH_MS, retry: false };
+    const path = { namespace, application: service };
+    const read = readOf('/v1/config/namespaces/{namespace}/applications/{application}/subscribers', { path });
+    return { ...read, refetchInterval: REFRESH_MS, retry: false };
   });
   const lists = useQueries({ queries, combine });
   const subscriberOf = useMemo(() => {

@@ -1,9 +1,10 @@
-import type { SessionView } from '@corral/platform/internal';
 import { Alert, Anchor, Button, Drawer, List, Skeleton, Stack, Text } from '@mantine/core';
 import { modals } from '@mantine/modals';
 import { useMemo } from 'react';
 import { Link } from 'wouter';
-import { path as apiPath, request } from '../../common/api/request.js';
+import { call } from '../../common/api/call.js';
+import { path as apiPath } from '../../common/api/request.js';
+import type { SessionView } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Ago } from '../../common/ui/ago.js';
@@ -169,7 +170,7 @@ function Details({
   readonly onClose: () => void;
 }): React.JSX.Element {
   const { connection, ephemeralCount, ephemerals, id, isPlatform, timeoutMs } = session;
-  const { isRunning, run } = useAction(() => request(apiPath`v1/sessions/${id}`, { method: 'DELETE' }), {
+  const { isRunning, run } = useAction(() => call('delete', '/v1/sessions/{id}', { path: { id } }), {
     done: () => `Closed session ${id}`,
     onDone: onClose,
   });

@@ -1,9 +1,9 @@
-import type { SessionPage, SessionView, ZnodeState } from '@corral/platform/internal';
 import { useDebouncedValue } from '@mantine/hooks';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useCallback, useEffect, useMemo } from 'react';
+import { call } from '../../common/api/call.js';
 import { asProblem, type Problem } from '../../common/api/problem.js';
-import { path, request } from '../../common/api/request.js';
+import type { SessionPage, SessionView } from '../../common/api/types.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 
 const PAGE = 1_000;
@@ -28,7 +28,7 @@ export function useSessions(isWhole: boolean): Sessions {
   const { data, error, fetchNextPage, hasNextPage, isFetching, isLoading, refetch } = useInfiniteQuery({
     queryKey: ['sessions'],
     queryFn: ({ pageParam, signal }) =>
-      request<SessionPage>(`v1/sessions?limit=${PAGE}&after=${pageParam}`, { signal }),
+      call('get', '/v1/sessions', { query: { limit: PAGE, after: pageParam }, signal }),
     initialPageParam: '0x0',
     getNextPageParam: ({ sessions }) => (sessions.length < PAGE ? undefined : sessions.at(-1)?.id),
     retry: false,
@@ -58,7 +58,11 @@ const ID = /^0x[0-9a-f]{1,16}$/;
 /** One session, wherever it is in the list. */
 export function useSession(id: string): { readonly session: SessionView | undefined; readonly hasEnded: boolean } {
   const before = ID.test(id) ? `0x${(BigInt(id) - 1n).toString(16)}` : undefined;
-  const { data } = useAnswer<SessionPage>(before && `v1/sessions?limit=1&after=${before}`, { refreshMs: REFRESH_MS });
+  const { data } = useAnswer('/v1/sessions', {
+    query: { limit: 1, after: before },
+    isEnabled: before !== undefined,
+    refreshMs: REFRESH_MS,
+  });
   const session = data?.sessions.find((each) => each.id === id);
   return { session, hasEnded: data !== undefined && session === undefined };
 }
@@ -67,5 +71,5 @@ export function useSession(id: string): { readonly session: SessionView | undefi
 export function useOwnerOf(znodePath: string): string | undefined {
   const [settled] = useDebouncedValue(znodePath, TYPING_MS);
   const isAsked = settled === znodePath && /^(\/[^/]+)+$/.test(settled);
-  return useAnswer<ZnodeState>(isAsked ? path`v1/znodes?path=${settled}` : undefined).data?.stat?.session;
+  return useAnswer('/v1/znodes', { query: { path: settled }, isEnabled: isAsked }).data?.stat?.session;
 }

@@ -1,7 +1,6 @@
-import type { GroupStatus } from '@corral/sharding';
 import { Alert, Button, Loader } from '@mantine/core';
 import { useMay } from '../../common/access/identity.js';
-import { path } from '../../common/api/request.js';
+import type { ShardGroup } from '../../common/api/types.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { useLive } from '../../common/live/use-live.js';
 import { Card } from '../../common/ui/card.js';
@@ -17,8 +16,8 @@ const REFRESH_MS = 2_000;
 
 /** One group of shards: who has which, live. */
 export function GroupPage({ group }: { readonly group: string }): React.JSX.Element {
-  const owners = useLive(path`v1/sharding/${group}/owners/watch`, foldOwners);
-  const { data: status, problem } = useAnswer<GroupStatus>(path`v1/sharding/${group}`, { refreshMs: REFRESH_MS });
+  const owners = useLive('/v1/sharding/{group}/owners/watch', { path: { group } }, foldOwners);
+  const { data: status, problem } = useAnswer('/v1/sharding/{group}', { path: { group }, refreshMs: REFRESH_MS });
   if (status === undefined || owners.data === undefined) {
     const found = problem ?? owners.problem;
     return (
@@ -48,7 +47,7 @@ export function GroupPage({ group }: { readonly group: string }): React.JSX.Elem
   );
 }
 
-function PauseButton({ status: { group, isPaused } }: { readonly status: GroupStatus }): React.JSX.Element | null {
+function PauseButton({ status: { group, isPaused } }: { readonly status: ShardGroup }): React.JSX.Element | null {
   const may = useMay();
   if (!may('writer', { sharding: group })) return null;
   const title = isPaused ? 'Resume moves' : 'Pause moves';

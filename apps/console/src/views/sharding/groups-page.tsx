@@ -1,7 +1,7 @@
-import type { GroupStatus } from '@corral/sharding';
 import { Anchor, Badge, Group, SimpleGrid, Text } from '@mantine/core';
 import { Link } from 'wouter';
 import { path } from '../../common/api/request.js';
+import type { ShardGroup } from '../../common/api/types.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { Card } from '../../common/ui/card.js';
 import { Empty } from '../../common/ui/empty.js';
@@ -13,7 +13,7 @@ const REFRESH_MS = 3_000;
 
 /** All groups of shards. */
 export function GroupsPage(): React.JSX.Element {
-  const { data, problem, reload } = useAnswer<{ groups: readonly string[] }>('v1/sharding', { refreshMs: REFRESH_MS });
+  const { data, problem, reload } = useAnswer('/v1/sharding', { refreshMs: REFRESH_MS });
   return (
     <Page title="Sharding">
       <ProblemNotice problem={problem} retry={reload} />
@@ -32,7 +32,7 @@ export function GroupsPage(): React.JSX.Element {
 }
 
 function GroupCard({ group }: { readonly group: string }): React.JSX.Element {
-  const { data, problem } = useAnswer<GroupStatus>(path`v1/sharding/${group}`, { refreshMs: REFRESH_MS });
+  const { data, problem } = useAnswer('/v1/sharding/{group}', { path: { group }, refreshMs: REFRESH_MS });
   const link = (
     <Anchor component={Link} href={path`/${group}`} size="sm" aria-label={`Details of ${group}`}>
       Details
@@ -52,7 +52,7 @@ function GroupCard({ group }: { readonly group: string }): React.JSX.Element {
 }
 
 /** Whether all shards are served, where they are to be. */
-export function StateBadge({ status }: { readonly status: GroupStatus }): React.JSX.Element {
+export function StateBadge({ status }: { readonly status: ShardGroup }): React.JSX.Element {
   const [text, color] = describeState(status);
   return (
     <Badge tt="none" variant="light" size="lg" color={color}>
@@ -61,7 +61,7 @@ export function StateBadge({ status }: { readonly status: GroupStatus }): React.
   );
 }
 
-function describeState({ isPaused, maintenance, movingCount, unserved }: GroupStatus): readonly [string, string] {
+function describeState({ isPaused, maintenance, movingCount, unserved }: ShardGroup): readonly [string, string] {
   if (unserved.length > 0 && movingCount <= unserved.length) return [`${unserved.length} not served`, 'red'];
   if (maintenance !== undefined) return ['waits for lost workers', 'yellow'];
   if (movingCount > 0) return [`${movingCount} moving`, 'yellow'];

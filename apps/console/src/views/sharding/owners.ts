@@ -1,12 +1,15 @@
-import type { OwnerChanges, OwnerView } from '@corral/api';
-import type { LiveEvent } from '../../common/live/read-events.js';
+import type { OwnerView } from '../../common/api/types.js';
+import type { WatchEvent } from '../../common/live/use-live.js';
 
 /** The owners of all shards, by shard, in the order of the group. */
 export type Owners = ReadonlyMap<string, readonly OwnerView[]>;
 
-/** The state after an event of `v1/sharding/{group}/owners/watch`. */
-export function foldOwners(before: Owners | undefined, { kind, data }: LiveEvent): Owners {
-  const { shards } = data as OwnerChanges;
+/** Returns the state after an event. */
+export function foldOwners(
+  before: Owners | undefined,
+  { kind, data }: WatchEvent<'/v1/sharding/{group}/owners/watch'>,
+): Owners {
+  const { shards } = data;
   const next = new Map(kind === 'full' ? undefined : before);
   for (const { owners, shard } of shards) next.set(shard, owners);
   return next;

@@ -1,16 +1,13 @@
-import type { GroupStatus, LoadChange, Move, Plan } from '@corral/sharding';
 import { Alert, Loader, ScrollArea, Table, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
+import { call } from '../../common/api/call.js';
 import { asProblem } from '../../common/api/problem.js';
-import { path, request } from '../../common/api/request.js';
+import type { GroupChange, LoadChange, Move } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { Form, openForm } from '../../common/ui/form.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { shortenIds } from '../../common/ui/words.js';
-
-/** What is to change about a group, as the API takes it. */
-export type GroupChange = Readonly<Record<string, unknown>>;
 
 const MOVES_MAX = 200;
 
@@ -29,14 +26,14 @@ interface PlanPreviewProps {
 function PlanPreview({ change, group, onDone, title }: PlanPreviewProps): React.JSX.Element {
   const { data, error, refetch } = useQuery({
     queryKey: ['plan', group, change],
-    queryFn: ({ signal }) => request<Plan>(path`v1/sharding/${group}/plan`, { method: 'POST', body: change, signal }),
+    queryFn: ({ signal }) => call('post', '/v1/sharding/{group}/plan', { path: { group }, body: change, signal }),
     gcTime: 0,
     staleTime: 0,
   });
-  const status = useAnswer<GroupStatus>(path`v1/sharding/${group}`).data;
-  const isPaused = change['isPaused'] ?? status?.isPaused;
+  const status = useAnswer('/v1/sharding/{group}', { path: { group } }).data;
+  const isPaused = change.isPaused ?? status?.isPaused;
   const { isRunning, problem, run } = useAction(
-    () => request(path`v1/sharding/${group}/apply`, { method: 'POST', body: { ...change, hash: data?.hash } }),
+    () => call('post', '/v1/sharding/{group}/apply', { path: { group }, body: { ...change, hash: data?.hash } }),
     {
       done: () =>
         `${title}: ${isPaused === true && !('isPaused' in change) ? 'waits until moves are resumed' : 'begun'}`,

@@ -1,9 +1,9 @@
-import type { GroupStatus, Plan, WorkerStatus } from '@corral/sharding';
 import { Badge, Button, Group, Menu, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { cloneElement, type RefObject, useLayoutEffect, useRef } from 'react';
 import { useMay } from '../../common/access/identity.js';
-import { path, request } from '../../common/api/request.js';
+import { call } from '../../common/api/call.js';
+import type { GroupChange, ShardGroup, WorkerStatus } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
 import { useNowMs } from '../../common/ui/ago.js';
 import { type ButtonElement, DeferredMenu } from '../../common/ui/deferred-menu.js';
@@ -18,7 +18,7 @@ import classes from './shard-grid.module.css';
 const NAMED_MAX = 400;
 
 interface ShardGridProps {
-  readonly status: GroupStatus;
+  readonly status: ShardGroup;
   readonly owners: Owners;
 }
 
@@ -68,7 +68,7 @@ interface WorkerHeadProps {
   /** In units of an average shard. */
   readonly load: number;
   readonly most: number;
-  readonly status: GroupStatus;
+  readonly status: ShardGroup;
 }
 
 function WorkerHead({ count, id, load, most, status, worker }: WorkerHeadProps): React.JSX.Element {
@@ -110,7 +110,7 @@ function WorkerHead({ count, id, load, most, status, worker }: WorkerHeadProps):
 interface ShardTileProps {
   readonly tile: Tile;
   readonly worker: WorkerStatus | undefined;
-  readonly status: GroupStatus;
+  readonly status: ShardGroup;
 }
 
 function ShardTile({ status, tile: { role, shard }, worker }: ShardTileProps): React.JSX.Element {
@@ -142,7 +142,7 @@ interface TileMenuProps {
   readonly shard: string;
   readonly owner: string | undefined;
   readonly isPinned: boolean;
-  readonly status: GroupStatus;
+  readonly status: ShardGroup;
 }
 
 /** Opens from the tile of a shard, for those who may move it. */
@@ -159,12 +159,15 @@ function TileMenu({ children, ...props }: TileMenuProps & { readonly children: B
 /** Moves one shard, once or for good. */
 function Moves({ isPinned, owner, shard, status: { group, workers } }: TileMenuProps): React.JSX.Element {
   const move = useAction(
-    (worker: string) => request(path`v1/sharding/${group}/move`, { method: 'POST', body: { shard, worker } }),
+    (worker: string) => call('post', '/v1/sharding/{group}/move', { path: { group }, body: { shard, worker } }),
     { done: (_output, worker) => `Shard ${shard} goes to ${worker}` },
   );
-  const change = useAction((body: object) => request(path`v1/sharding/${group}/apply`, { method: 'POST', body }), {
-    done: () => (isPinned ? `Shard ${shard} may move again` : `Shard ${shard} stays where it is`),
-  });
+  const change = useAction(
+    (body: GroupChange) => call('post', '/v1/sharding/{group}/apply', { path: { group }, body }),
+    {
+      done: () => (isPinned ? `Shard ${shard} may move again` : `Shard ${shard} stays where it is`),
+    },
+  );
   const others = workers.filter(
     ({ awaySinceMs, id, isDraining }) => id !== owner && awaySinceMs === undefined && !isDraining,
   );
@@ -196,7 +199,7 @@ function useLoads(group: string): ReadonlyMap<string, number> {
   const { data } = useQuery({
     queryKey: ['loads', group],
     // A plan without a change tells the loads as they are.
-    queryFn: ({ signal }) => request<Plan>(path`v1/sharding/${group}/plan`, { method: 'POST', body: {}, signal }),
+    queryFn: ({ signal }) => call('post', '/v1/sharding/{group}/plan', { path: { group }, body: {}, signal }),
     select: ({ loads }) => new Map(loads.map(({ before, worker }) => [worker, before])),
     refetchInterval: REFRESH_MS,
   });

@@ -1,7 +1,7 @@
-import type { IssuedToken, TokenInfo, TokenList } from '@corral/platform/internal';
 import { Button, Checkbox, Group, NativeSelect, NumberInput, Skeleton, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { path, request } from '../../common/api/request.js';
+import { call } from '../../common/api/call.js';
+import type { IssuedToken, Role, TokenInfo } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { type Column, Table } from '../../common/table/table.js';
@@ -85,7 +85,7 @@ const COLUMNS: readonly Column<TokenInfo>[] = [
 
 /** `/tokens`. */
 export default function TokensPage(): React.JSX.Element {
-  const { data, problem } = useAnswer<TokenList>('v1/tokens', { refreshMs: 10_000 });
+  const { data, problem } = useAnswer('/v1/tokens', { refreshMs: 10_000 });
   const issue = (): void => openForm('Issue a token', (close) => <IssueForm close={close} />, 'lg');
   return (
     <Page title="Tokens" actions={data && <Button onClick={issue}>Issue a token</Button>}>
@@ -117,7 +117,7 @@ interface TokenFormProps {
 }
 
 interface GrantRow {
-  readonly role: string;
+  readonly role: Role;
   readonly scope: string;
   readonly name: string;
 }
@@ -137,7 +137,7 @@ function IssueForm({ close }: Pick<TokenFormProps, 'close'>): React.JSX.Element 
     })),
   );
   const body = { grants, expiresInMs: days === '' ? undefined : Number(days) * DAY_MS };
-  const issue = useAction(() => request<IssuedToken>(path`v1/tokens/${name}`, { method: 'POST', body }), {
+  const issue = useAction(() => call('post', '/v1/tokens/{name}', { path: { name }, body }), {
     done: () => `Issued ${name}`,
     onDone: setIssued,
     showsProblem: true,
@@ -200,7 +200,7 @@ function GrantFields({
         label="Role"
         data={ROLES}
         value={row.role}
-        onChange={({ target }) => onChange({ ...row, role: target.value })}
+        onChange={({ target }) => onChange({ ...row, role: target.value as Role })}
       />
       <NativeSelect
         label="Scope"
@@ -223,7 +223,7 @@ function RotateForm({ close, name }: TokenFormProps): React.JSX.Element {
   const [issued, setIssued] = useState<IssuedToken>();
   const [hasLeaked, setLeaked] = useState(false);
   const body = hasLeaked ? { graceMs: 0 } : {};
-  const rotate = useAction(() => request<IssuedToken>(path`v1/tokens/${name}/rotate`, { method: 'POST', body }), {
+  const rotate = useAction(() => call('post', '/v1/tokens/{name}/rotate', { path: { name }, body }), {
     done: () => `Rotated ${name}`,
     onDone: setIssued,
     showsProblem: true,
@@ -248,7 +248,7 @@ function RotateForm({ close, name }: TokenFormProps): React.JSX.Element {
 }
 
 function RevokeForm({ close, name }: TokenFormProps): React.JSX.Element {
-  const revoke = useAction(() => request(path`v1/tokens/${name}`, { method: 'DELETE' }), {
+  const revoke = useAction(() => call('delete', '/v1/tokens/{name}', { path: { name } }), {
     done: () => `Revoked ${name}`,
     onDone: close,
     showsProblem: true,

@@ -1,8 +1,8 @@
-import type { Approval, ApprovalDetails } from '@corral/live-config';
 import { Alert, Button, Group, Skeleton, Stack, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
-import { path, request } from '../../../common/api/request.js';
+import { call } from '../../../common/api/call.js';
+import type { Approval } from '../../../common/api/types.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import { Ago, useNowMs } from '../../../common/ui/ago.js';
@@ -24,7 +24,8 @@ export function PendingApprovals({
   readonly namespace: string;
   readonly application?: string;
 }): React.JSX.Element | null {
-  const { data } = useAnswer<{ approvals: readonly Approval[] }>(path`v1/config/namespaces/${namespace}/approvals`, {
+  const { data } = useAnswer('/v1/config/namespaces/{namespace}/approvals', {
+    path: { namespace },
     refreshMs: REFRESH_MS,
   });
   const nowMs = useNowMs();
@@ -82,13 +83,16 @@ function openReview(approval: Approval): void {
 
 function Review({ approval, onDone }: { readonly approval: Approval; readonly onDone: () => void }): React.JSX.Element {
   const { namespace } = approval.scope;
-  const url = path`v1/config/namespaces/${namespace}/approvals/${approval.id}`;
+  const route = '/v1/config/namespaces/{namespace}/approvals/{id}';
+  const path = { namespace, id: approval.id };
   const mayDecide = useMay()('writer', { namespace });
-  const read = useAnswer<ApprovalDetails>(url);
+  const read = useAnswer(route, { path });
   const [reason, setReason] = useState('');
   const { isRunning, problem, run } = useAction(
     (decision: 'approve' | 'reject') =>
-      request(`${url}/${decision}`, { method: 'POST', ...(decision === 'reject' && { body: { reason } }) }),
+      decision === 'reject'
+        ? call('post', `${route}/reject`, { path, body: { reason } })
+        : call('post', `${route}/approve`, { path }),
     {
       done: (_, decision) =>
         decision === 'reject'

@@ -1,14 +1,13 @@
-import type { ReleaseResult } from '@corral/live-config';
 import { asProblem } from '../../../common/api/problem.js';
-import { request, type RequestOptions } from '../../../common/api/request.js';
+import type { ReleaseResult } from '../../../common/api/types.js';
 
 /** What the answer says about the release that was made. */
-export type Outcome = 'proposed' | Partial<ReleaseResult>;
+export type Outcome = 'proposed' | ReleaseResult;
 
-/** A write to a configuration. In a namespace that requires approval, the platform stores it as a proposal. @throws Problem */
-export async function releaseOrPropose(to: string, options: RequestOptions): Promise<Outcome> {
+/** Awaits a write to a configuration. In a namespace that requires approval, the platform stores it as a proposal. @throws Problem */
+export async function releaseOrPropose<T = ReleaseResult>(write: Promise<T>): Promise<T | 'proposed'> {
   try {
-    return (await request<Partial<ReleaseResult> | undefined>(to, options)) ?? {};
+    return await write;
   } catch (error) {
     if (asProblem(error).kind === 'approval-required') return 'proposed';
     throw error;
@@ -18,7 +17,7 @@ export async function releaseOrPropose(to: string, options: RequestOptions): Pro
 export function describeOutcome(outcome: Outcome): string {
   if (outcome === 'proposed') return 'Proposed. Another person must approve it';
   const { release, strategySkipped, warnings = [] } = outcome;
-  const published = `${release?.staged === true ? 'Rolling out' : 'Published'} release ${release?.release}`;
+  const published = `${release.staged === true ? 'Rolling out' : 'Published'} release ${release.release}`;
   const how = strategySkipped === undefined ? published : `${published} without its strategy: ${strategySkipped}`;
   return [how, ...warnings].join('. Warning: ');
 }

@@ -1,8 +1,8 @@
-import type { EffectiveKey } from '@corral/live-config';
 import { portableKeyOf } from '@corral/serving/rules';
 import { Button, Group, Select, Skeleton, Stack, Text } from '@mantine/core';
 import { useLocation } from 'wouter';
 import { path } from '../../../common/api/request.js';
+import type { EffectiveKey } from '../../../common/api/types.js';
 import { environment, type EnvironmentLink, otherEnvironments } from '../../../common/environment.js';
 import type { Column } from '../../../common/table/table.js';
 import { Empty } from '../../../common/ui/empty.js';

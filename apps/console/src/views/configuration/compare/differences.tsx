@@ -1,8 +1,8 @@
-import type { KeyComparison, KeyDifference, KeyEdit } from '@corral/live-config';
 import { Button, Skeleton, Text } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
 import { useMay } from '../../../common/access/identity.js';
 import { asProblem } from '../../../common/api/problem.js';
+import type { KeyDifference, KeyEdit } from '../../../common/api/types.js';
 import { useAnswer, usePosted } from '../../../common/api/use-answer.js';
 import type { Column } from '../../../common/table/table.js';
 import { ProblemNotice } from '../../../common/ui/problem-notice.js';
@@ -10,7 +10,7 @@ import { countOf } from '../../../common/ui/words.js';
 import { KeyValue, Line, Tag } from '../keys/cells.js';
 import { revealKey } from '../keys/use-keys.js';
 import { openPublishForm } from '../publish/publish-form.js';
-import { apiOf, type Scope, subjectOf } from '../scope.js';
+import { APPLICATION, type Scope, subjectOf } from '../scope.js';
 import { KeyChooser } from './key-chooser.js';
 import type { Promotion } from './promotion.js';
 
@@ -46,10 +46,10 @@ export function Differences({
   onDone,
 }: DifferencesProps): React.JSX.Element {
   const may = useMay();
-  const release = useAnswer<{ release: number }>(`${apiOf(target)}/status`, { refreshMs: REFRESH_MS }).data?.release;
-  const { data, problem, reload } = usePosted<KeyComparison>(
-    `${apiOf(target)}/keys/compare`,
-    { source: keys, profiles },
+  const release = useAnswer(`${APPLICATION}/status`, { path: target, refreshMs: REFRESH_MS }).data?.release;
+  const { data, problem, reload } = usePosted(
+    `${APPLICATION}/keys/compare`,
+    { path: target, body: { source: keys, profiles } },
     release,
   );
   const editOf = async ({ edit, name, needsReveal }: KeyDifference): Promise<KeyEdit> =>

@@ -1,6 +1,6 @@
 /** Carries chosen keys to the console of another environment. They travel in the fragment of a link, which no server receives. */
-import type { PortableKey } from '@corral/live-config';
 import { portableKeyOf } from '@corral/serving/rules';
+import type { PortableKey } from '../../../common/api/types.js';
 
 const PREFIX = '#promote=';
 

@@ -1,16 +1,15 @@
-import type { StoredDocument } from '@corral/live-config/internal';
 import { Alert, Button, Group, Skeleton, Stack, Text } from '@mantine/core';
 import { useCallback, useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
+import { call } from '../../../common/api/call.js';
 import { asProblem } from '../../../common/api/problem.js';
-import { path, request } from '../../../common/api/request.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import type { ValueProblem } from '../../../common/editor/code-editor.js';
 import { CodeEditor } from '../../../common/editor/lazy.js';
 import { ProblemNotice } from '../../../common/ui/problem-notice.js';
 import { ReleaseDiff } from '../history/release-diff.js';
-import { apiOf, type DocumentKey, idOf, type Scope } from '../scope.js';
+import { APPLICATION, type DocumentKey, idOf, type Scope } from '../scope.js';
 import { changesOf, type Draft, isOvertaken, type ListedDocument, useDrafts } from './drafts.js';
 import { valueProblems } from './value-problems.js';
 
@@ -27,10 +26,12 @@ export function DocumentEditor({ document, isEditable, release, scope }: Documen
   const { name, profile, hash } = document;
   const isReleased = hash !== undefined;
   const { drafts, discard, put } = useDrafts(scope);
-  const query = new URLSearchParams({ release: `${release}`, ...(profile !== undefined && { profile }) });
-  const { data, problem } = useAnswer<StoredDocument>(
-    isReleased ? `${apiOf(scope)}/documents/${path`${name}`}?${query}` : undefined,
-  );
+
+  const { data, problem } = useAnswer(`${APPLICATION}/documents/{name}`, {
+    path: { ...scope, name },
+    query: { release, profile },
+    isEnabled: isReleased,
+  });
   const [revealed, setRevealed] = useState<string>();
   const draft = drafts.get(idOf(document));
   const format = draft?.format ?? data?.format ?? 'yaml';
@@ -103,7 +104,7 @@ function useCheck(
     async (content) => {
       const tried: Draft = { name, profile, format, content, released: undefined };
       try {
-        await request(`${apiOf(scope)}/check`, { method: 'POST', body: { changes: changesOf([tried]) } });
+        await call('post', `${APPLICATION}/check`, { path: scope, body: { changes: changesOf([tried]) } });
         return [];
       } catch (error) {
         const problem = asProblem(error);
@@ -123,8 +124,8 @@ function RevealButton(
   const may = useMay();
   const { isRunning, run } = useAction(
     () =>
-      request<StoredDocument>(`${apiOf(scope)}/documents/${path`${name}`}/reveal`, {
-        method: 'POST',
+      call('post', `${APPLICATION}/documents/{name}/reveal`, {
+        path: { ...scope, name },
         body: { profile, release },
       }),
     { done: () => `Revealed the secrets of ${name}`, onDone: ({ content }) => onRevealed(content) },

@@ -1,8 +1,8 @@
-import type { ScopeStatus } from '@corral/live-config';
 import { Button, Loader, NavLink, SegmentedControl, Stack, Text, TextInput } from '@mantine/core';
 import { mdiPlus } from '@mdi/js';
 import { useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
+import type { ScopeStatus } from '../../../common/api/types.js';
 import type { TextFormat } from '../../../common/editor/locate.js';
 import { Empty } from '../../../common/ui/empty.js';
 import { Form, openForm } from '../../../common/ui/form.js';

@@ -1,9 +1,9 @@
-import type { DocumentInfo } from '@corral/live-config/internal';
 import { useCallback } from 'react';
+import type { Change } from '../../../common/api/types.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import type { TextFormat } from '../../../common/editor/locate.js';
 import { useDraftList } from '../draft-store.js';
-import { apiOf, type DocumentKey, idOf, type Scope } from '../scope.js';
+import { APPLICATION, type DocumentKey, idOf, type Scope } from '../scope.js';
 
 /** A document as it is to be released. */
 export interface Draft extends DocumentKey {
@@ -52,7 +52,7 @@ export function useDrafts(scope: Scope): {
 }
 
 /** The drafts as the API takes them. */
-export const changesOf = (drafts: Iterable<Draft>): readonly object[] =>
+export const changesOf = (drafts: Iterable<Draft>): readonly Change[] =>
   [...drafts].map(({ content, encrypted, format, name, profile }) => ({
     name,
     ...(profile !== undefined && { profile }),
@@ -67,9 +67,7 @@ export interface ListedDocument extends DocumentKey {
 
 /** The documents of exactly this release, then those that are new; `undefined` until they are known. */
 export function useDocuments(scope: Scope, release: number, drafts: Drafts): readonly ListedDocument[] | undefined {
-  const { data } = useAnswer<{ documents: readonly DocumentInfo[] }>(
-    release === 0 ? undefined : `${apiOf(scope)}/documents?release=${release}`,
-  );
+  const { data } = useAnswer(`${APPLICATION}/documents`, { path: scope, query: { release }, isEnabled: release !== 0 });
   if (release > 0 && data === undefined) return undefined;
   const released = data?.documents ?? [];
   const ids = new Set(released.map(idOf));

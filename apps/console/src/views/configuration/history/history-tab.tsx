@@ -1,13 +1,13 @@
-import type { ReleaseInfo, ScopeStatus } from '@corral/live-config';
 import { Badge, Button, Group, Loader, Select, SimpleGrid, Text } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
+import type { ReleaseInfo, ScopeStatus } from '../../../common/api/types.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import { Ago } from '../../../common/ui/ago.js';
 import { Empty } from '../../../common/ui/empty.js';
 import { useUrlState } from '../../../common/ui/use-url-state.js';
 import { describeRejections, rejectionsOf } from '../running.js';
-import { apiOf, DEFAULTS, idOf, type Scope } from '../scope.js';
+import { APPLICATION, DEFAULTS, idOf, type Scope } from '../scope.js';
 import { useSubscribers } from '../use-scopes.js';
 import classes from './history-tab.module.css';
 import { ReleaseDiff } from './release-diff.js';
@@ -25,7 +25,9 @@ interface HistoryTabProps {
 export function HistoryTab({ scope, status: { release: current, rollout } }: HistoryTabProps): React.JSX.Element {
   const may = useMay();
   const [limit, setLimit] = useState(PAGE);
-  const { data } = useAnswer<{ releases: readonly ReleaseInfo[] }>(`${apiOf(scope)}/releases?limit=${limit}`, {
+  const { data } = useAnswer(`${APPLICATION}/releases`, {
+    path: scope,
+    query: { limit },
     after: `${current} ${rollout?.release}`,
   });
   const subscribers = useSubscribers(scope)?.subscribers ?? [];

@@ -1,9 +1,9 @@
-import type { DocumentDiff, ReleaseDiff as Diff } from '@corral/live-config/internal';
 import { Skeleton, Stack, Text } from '@mantine/core';
+import type { DocumentDiff } from '../../../common/api/types.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import { ProblemNotice } from '../../../common/ui/problem-notice.js';
 import { ValueChanges, type ValueChangesProps } from '../publish/value-changes.js';
-import { apiOf, idOf, type Scope } from '../scope.js';
+import { APPLICATION, idOf, type Scope } from '../scope.js';
 import classes from './release-diff.module.css';
 
 /** How the documents of two releases differ, line by line or key by key. */
@@ -23,7 +23,7 @@ export function ReleaseDiff({
   readonly byKey?: boolean;
   readonly titles?: ValueChangesProps['titles'];
 }): React.JSX.Element {
-  const { data, problem } = useAnswer<Diff>(`${apiOf(scope)}/diff?from=${from}&to=${to}`);
+  const { data, problem } = useAnswer(`${APPLICATION}/diff`, { path: scope, query: { from, to } });
   if (problem !== undefined && data === undefined) return <ProblemNotice problem={problem} />;
   if (data === undefined) return <Skeleton h={120} />;
   if (byKey) return <KeyDiffs documents={data.documents} titles={titles} />;

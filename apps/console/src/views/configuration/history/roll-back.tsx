@@ -1,8 +1,7 @@
-import type { ReleasePlan, ScopeStatus } from '@corral/live-config';
 import { Alert, Checkbox, Skeleton, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
+import { call } from '../../../common/api/call.js';
 import { Problem } from '../../../common/api/problem.js';
-import { request } from '../../../common/api/request.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { usePosted } from '../../../common/api/use-answer.js';
 import { Form, openForm } from '../../../common/ui/form.js';
@@ -10,7 +9,7 @@ import { ProblemNotice } from '../../../common/ui/problem-notice.js';
 import { describeOutcome, releaseOrPropose } from '../approvals/release-or-propose.js';
 import { savedAuthor } from '../publish/publish-form.js';
 import { PlanSummary } from '../publish/release-plan.js';
-import { apiOf, type Scope } from '../scope.js';
+import { APPLICATION, type Scope } from '../scope.js';
 import { ReleaseDiff } from './release-diff.js';
 
 /** Shows what would change and asks why, then releases the documents of an earlier release once more. */
@@ -29,9 +28,9 @@ export function askToGoBack(scope: Scope): void {
 
 function GoBack({ scope, onDone }: { readonly scope: Scope; readonly onDone: () => void }): React.JSX.Element {
   // Only the plan of an emergency finds the previous release whatever the validation says, and the form then offers that way.
-  const { data, problem } = usePosted<ReleasePlan>(`${apiOf(scope)}/release-plan`, {
-    rollback: {},
-    emergency: 'planned',
+  const { data, problem } = usePosted(`${APPLICATION}/release-plan`, {
+    path: scope,
+    body: { rollback: {}, emergency: 'planned' },
   });
   if (data === undefined) return problem === undefined ? <Skeleton h={200} /> : <ProblemNotice problem={problem} />;
   if (data.documents.length > 0)
@@ -54,7 +53,7 @@ function GoBack({ scope, onDone }: { readonly scope: Scope; readonly onDone: () 
 /** An emergency rollback expects no release, so it would undo a repair that the form does not show. */
 async function checkIsShown(scope: Scope, shown: number): Promise<void> {
   // An emergency must not depend on this read.
-  const status = await request<ScopeStatus>(`${apiOf(scope)}/status`).catch(() => undefined);
+  const status = await call('get', `${APPLICATION}/status`, { path: scope }).catch(() => undefined);
   if (status === undefined || status.release <= shown) return;
   const detail = `release ${status.release} was made meanwhile; close this form, and look at it under History`;
   throw new Problem(409, 'conflict', detail);
@@ -73,20 +72,22 @@ function RollBackForm({
 }): React.JSX.Element {
   const [comment, setComment] = useState(`back to release ${release}`);
   const [isEmergency, setEmergency] = useState(false);
-  const planned = usePosted<ReleasePlan>(`${apiOf(scope)}/release-plan`, {
-    rollback: { release },
-    ...(isEmergency && { emergency: 'planned' }),
+  const planned = usePosted(`${APPLICATION}/release-plan`, {
+    path: scope,
+    body: { rollback: { release }, ...(isEmergency && { emergency: 'planned' }) },
   });
   const { isRunning, problem, run } = useAction(
     async () => {
       if (isEmergency) await checkIsShown(scope, current);
-      const path = `${apiOf(scope)}/releases/${release}/${isEmergency ? 'emergency-rollback' : 'rollback'}`;
-      const note = isEmergency
-        ? { reason: comment }
-        : { comment, author: savedAuthor(), ...(current > 0 && { expectedRelease: current }) };
+      const path = { ...scope, release };
       // The button has said so if it undoes an emergency.
       const force = planned.data?.undoneEmergencies && true;
-      return releaseOrPropose(path, { method: 'POST', body: { ...note, force } });
+      if (isEmergency) {
+        const body = { reason: comment, force };
+        return releaseOrPropose(call('post', `${APPLICATION}/releases/{release}/emergency-rollback`, { path, body }));
+      }
+      const body = { comment, author: savedAuthor(), ...(current > 0 && { expectedRelease: current }), force };
+      return releaseOrPropose(call('post', `${APPLICATION}/releases/{release}/rollback`, { path, body }));
     },
     {
       done: (outcome) =>

@@ -1,6 +1,6 @@
 /** The parts of the rows in tables of keys. They are plain elements, because a table may have thousands of rows. */
-import type { EffectiveKey } from '@corral/live-config';
 import type { ReactNode } from 'react';
+import type { EffectiveKey } from '../../../common/api/types.js';
 import { Ago } from '../../../common/ui/ago.js';
 import { MASK } from '../leaves.js';
 import classes from './cells.module.css';

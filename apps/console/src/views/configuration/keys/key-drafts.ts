@@ -1,5 +1,5 @@
-import type { KeyEdit } from '@corral/live-config';
 import { useMemo } from 'react';
+import type { KeyEdit } from '../../../common/api/types.js';
 import { type DraftList, useDraftList } from '../draft-store.js';
 import { idOf, type Scope } from '../scope.js';
 

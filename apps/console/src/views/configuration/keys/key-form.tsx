@@ -1,7 +1,7 @@
-import type { EffectiveKey, KeyEdit, KeyTable, ListedDeclaredKey } from '@corral/live-config';
 import { Button, Group, Select, Stack, Text, Textarea, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
+import type { EffectiveKey, KeyEdit, KeyTable, ListedDeclaredKey } from '../../../common/api/types.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { Form, openForm, Option } from '../../../common/ui/form.js';
 import { MASK } from '../leaves.js';

@@ -1,7 +1,7 @@
-import type { KeyMatch, KeyMatches } from '@corral/live-config';
 import { Alert, Skeleton, Text } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { path } from '../../../common/api/request.js';
+import type { KeyMatch } from '../../../common/api/types.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import { type Column, Table } from '../../../common/table/table.js';
 import { RowLink } from '../../../common/ui/link.js';
@@ -61,9 +61,7 @@ const COLUMNS: readonly Column<KeyMatch>[] = [
 /** Lists the keys of all applications whose name or value contains the text. */
 export function KeySearch({ text: typed }: { readonly text: string }): React.JSX.Element | null {
   const [text] = useDebouncedValue(typed, TYPING_MS);
-  const { data, problem, reload } = useAnswer<KeyMatches>(
-    text === '' ? undefined : path`v1/config/search?text=${text}`,
-  );
+  const { data, problem, reload } = useAnswer('/v1/config/search', { query: { text }, isEnabled: text !== '' });
   if (typed === '') return null;
   if (data === undefined)
     return problem === undefined ? <Skeleton h={120} /> : <ProblemNotice problem={problem} retry={reload} />;

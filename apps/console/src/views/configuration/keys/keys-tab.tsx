@@ -1,8 +1,8 @@
-import type { EffectiveKey, KeyTable } from '@corral/live-config';
 import { Button, Checkbox, Skeleton, Stack, Text } from '@mantine/core';
 import { mdiPlus } from '@mdi/js';
 import { useMemo } from 'react';
 import { useMay } from '../../../common/access/identity.js';
+import type { EffectiveKey, KeyTable } from '../../../common/api/types.js';
 import { type Column, Table } from '../../../common/table/table.js';
 import { Empty } from '../../../common/ui/empty.js';
 import { Icon } from '../../../common/ui/icon.js';

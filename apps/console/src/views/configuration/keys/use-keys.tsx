@@ -1,10 +1,10 @@
-import type { KeyTable } from '@corral/live-config';
 import { MultiSelect, Text } from '@mantine/core';
 import { useMemo, useState } from 'react';
-import { request } from '../../../common/api/request.js';
+import { call } from '../../../common/api/call.js';
+import type { KeyTable } from '../../../common/api/types.js';
 import { type Answer, useAnswer } from '../../../common/api/use-answer.js';
 import { useUrlState } from '../../../common/ui/use-url-state.js';
-import { apiOf, type Scope } from '../scope.js';
+import { APPLICATION, type Scope } from '../scope.js';
 import { useSubscribers } from '../use-scopes.js';
 
 /** In a URL, this stands for the deliberate choice of no profile. */
@@ -31,8 +31,11 @@ export function useKeys(scope: Scope, revision: string): KeysView {
   const text = chosen === NO_PROFILES ? '' : chosen.replaceAll(' ', '') || usual;
   const profiles = useMemo(() => (text ? text.split(',') : []), [text]);
   const rejections = [...new Set(subscribers?.flatMap(({ failed }) => failed?.error ?? []))].join();
-  const query = text ? `?profiles=${encodeURIComponent(text)}` : '';
-  const answer = useAnswer<KeyTable>(text === undefined ? undefined : `${apiOf(scope)}/keys${query}`, {
+
+  const answer = useAnswer(`${APPLICATION}/keys`, {
+    path: scope,
+    query: { profiles },
+    isEnabled: text !== undefined,
     after: revision + rejections + subscribers?.length,
     // A replica declares its keys a moment after it has subscribed, and a deployment changes them without a release.
     refreshMs: REFRESH_MS,
@@ -67,6 +70,6 @@ export function useKeys(scope: Scope, revision: string): KeysView {
 
 /** Returns the text of a key, with the mark for encryption before each secret. The platform audits the request. */
 export async function revealKey(scope: Scope, key: string, profiles: readonly string[]): Promise<string> {
-  return (await request<{ text: string }>(`${apiOf(scope)}/keys/reveal`, { method: 'POST', body: { key, profiles } }))
-    .text;
+  const { text } = await call('post', `${APPLICATION}/keys/reveal`, { path: scope, body: { key, profiles } });
+  return text;
 }

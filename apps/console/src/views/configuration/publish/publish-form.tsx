@@ -1,16 +1,16 @@
-import type { KeyEdit, ReleaseChoices, ReleasePlan } from '@corral/live-config';
 import { Alert, Group, NumberInput, Radio, Skeleton, Stack, Switch, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useIdentity, useMay } from '../../../common/access/identity.js';
+import { type BodyOf, call } from '../../../common/api/call.js';
 import { asProblem, Problem } from '../../../common/api/problem.js';
-import { request } from '../../../common/api/request.js';
+import type { KeyEdit, ReleaseChoices, ReleasePlan } from '../../../common/api/types.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer, usePosted } from '../../../common/api/use-answer.js';
 import { DiffView } from '../../../common/editor/lazy.js';
 import { Form, openForm, Option } from '../../../common/ui/form.js';
-import { describeOutcome, releaseOrPropose } from '../approvals/release-or-propose.js';
+import { describeOutcome, type Outcome, releaseOrPropose } from '../approvals/release-or-propose.js';
 import { changesOf, type Draft } from '../documents/drafts.js';
-import { apiOf, idOf, nameOf, type Scope, subjectOf } from '../scope.js';
+import { APPLICATION, idOf, nameOf, type Scope, subjectOf } from '../scope.js';
 import { PlanSummary } from './release-plan.js';
 import { stagesOf } from './stages.js';
 import { ValueChanges } from './value-changes.js';
@@ -54,6 +54,8 @@ const FORCE = 'Force: publish although it seems unable to take effect';
 const MORE_REFUSALS = 'This change is meant to refuse more requests (4xx)';
 const SLOWER = 'This change is meant to make requests slower';
 const AUTHOR_KEY = 'corral.author';
+const PLAN = `${APPLICATION}/release-plan` as const;
+const RELEASES = `${APPLICATION}/releases` as const;
 
 /** The name that a person has given on a server without sign-in. */
 export const savedAuthor = (): string | undefined => localStorage.getItem(AUTHOR_KEY) || undefined;
@@ -65,7 +67,7 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
   const [allowRefusals, setAllowRefusals] = useState(false);
   const [allowSlower, setAllowSlower] = useState(false);
   const [isInsisting, setInsisting] = useState(false);
-  const choices = useAnswer<ReleaseChoices>(`${apiOf(scope)}/release-choices`);
+  const choices = useAnswer(`${APPLICATION}/release-choices`, { path: scope });
   const mayForce = useMay()(
     choices.data?.emergencyRole ?? 'admin',
     choices.data?.emergencyRole === 'writer' ? subjectOf(scope) : { namespace: scope.namespace },
@@ -73,19 +75,22 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
   const choice = isEmergency ? { emergency: 'planned' } : choices.data && choiceOf(pace, choices.data);
   const force = isInsisting || undefined;
   const change = choice && { changes: changesOf(documents), ...(edits.length > 0 && { edits }), force, ...choice };
-  const planned = usePosted<ReleasePlan>(`${apiOf(scope)}/release-plan`, change);
+  const planned = usePosted(PLAN, change && { path: scope, body: change });
   const plan = planned.data;
   // An edit of a key fits any release, so it only has to be the one that the plan has shown.
   const expectedRelease = documents.length === 0 ? plan?.base : release;
   const note = isEmergency ? { emergency: comment } : { comment, allowRefusals, allowSlower };
-  const body = { ...change, ...note, promotedFrom };
-  const publish = (): ReturnType<typeof releaseOrPropose> =>
-    publishAsPlanned(scope, { change, body, base: expectedRelease }, documents.length === 0 ? plan : undefined).catch(
-      (error: unknown) => {
-        planned.reload();
-        throw error;
-      },
-    );
+  // The form cannot be sent before its change has a plan.
+  const body = { ...change!, ...note, promotedFrom };
+  const publish = (): Promise<Outcome> =>
+    publishAsPlanned(
+      scope,
+      { change: change!, body, base: expectedRelease },
+      documents.length === 0 ? plan : undefined,
+    ).catch((error: unknown) => {
+      planned.reload();
+      throw error;
+    });
   const { isRunning, problem, run } = useAction(publish, { done: describeOutcome, onDone, showsProblem: true });
   const isValid = plan !== undefined && (isEmergency ? comment.trim() !== '' : plan.rollingOut === undefined);
   // This is also how a release looks whose answer was lost.
@@ -136,20 +141,23 @@ async function publishAsPlanned(
     change,
     body,
     base,
-  }: { readonly change: object | undefined; readonly body: object; readonly base: number | undefined },
+  }: {
+    readonly change: BodyOf<'post', typeof PLAN>;
+    readonly body: BodyOf<'post', typeof RELEASES>;
+    readonly base: number | undefined;
+  },
   shown: ReleasePlan | undefined,
-): ReturnType<typeof releaseOrPropose> {
+): Promise<Outcome> {
   try {
-    return await releaseOrPropose(`${apiOf(scope)}/releases`, {
-      method: 'POST',
-      body: { ...body, expectedRelease: base, author: savedAuthor() },
-    });
+    return await releaseOrPropose(
+      call('post', RELEASES, { path: scope, body: { ...body, expectedRelease: base, author: savedAuthor() } }),
+    );
   } catch (error) {
     if (shown === undefined || asProblem(error).kind !== 'conflict') throw error;
-    const now = await request<ReleasePlan>(`${apiOf(scope)}/release-plan`, { method: 'POST', body: change });
+    const now = await call('post', PLAN, { path: scope, body: change });
     if (now.base === base) throw error;
     if (JSON.stringify(now.documents) !== JSON.stringify(shown.documents)) {
-      const { author } = await request<{ author: string }>(`${apiOf(scope)}/releases/${now.base}`);
+      const { author } = await call('get', `${RELEASES}/{release}`, { path: { ...scope, release: now.base } });
       const detail = `${author} has made release ${now.base} meanwhile, and one of your keys has changed. "Now" shows its value, which publishing replaces`;
       throw new Problem(409, 'conflict', detail);
     }
@@ -222,7 +230,7 @@ const FIRST_PACE: Pace = { kind: 'canary', percents: '10, 50', minutes: 5, isMan
 function choiceOf(
   { isManual, kind, minutes, percents }: Pace,
   { requiredStrategy }: ReleaseChoices,
-): object | undefined {
+): Pick<BodyOf<'post', typeof PLAN>, 'rollout' | 'strategy'> | undefined {
   if (requiredStrategy !== undefined || kind === '_all') return {};
   if (kind !== '_gradual') return { strategy: kind };
   const stages = stagesOf(percents, minutes, isManual);

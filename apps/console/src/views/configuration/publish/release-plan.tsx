@@ -1,5 +1,5 @@
-import type { ReleasePlan } from '@corral/live-config';
 import { Alert, List, Stack, Text } from '@mantine/core';
+import type { ReleasePlan } from '../../../common/api/types.js';
 import { describeDuration } from '../../../common/ui/time.js';
 
 const NAMES_MAX = 5;

@@ -1,11 +1,4 @@
-/** A stage of a gradual release, as the API takes it. */
-export interface Stage {
-  readonly select: { readonly percent: number };
-  readonly soakMs: number;
-  readonly promote: 'auto' | 'manual';
-  /** All go back when an instance refuses the release. */
-  readonly gate: 'applied';
-}
+import type { Stage } from '../../../common/api/types.js';
 
 const MINUTE_MS = 60_000;
 
@@ -22,6 +15,7 @@ export function stagesOf(percents: string, minutes: number, isManual: boolean): 
     select: { percent },
     soakMs: Math.round(minutes * MINUTE_MS),
     promote,
+    // All go back when an instance refuses the release.
     gate: 'applied',
   }));
 }

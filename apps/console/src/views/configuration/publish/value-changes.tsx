@@ -1,5 +1,5 @@
-import type { DocumentDiff } from '@corral/live-config/internal';
 import { Table, Text } from '@mantine/core';
+import type { DocumentDiff } from '../../../common/api/types.js';
 import { MASK } from '../leaves.js';
 import { idOf } from '../scope.js';
 

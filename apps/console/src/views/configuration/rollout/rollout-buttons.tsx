@@ -1,12 +1,12 @@
-import type { ReleaseChoices, ScopeStatus } from '@corral/live-config';
 import { Button, Group, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
-import { request } from '../../../common/api/request.js';
+import { call } from '../../../common/api/call.js';
+import type { ScopeStatus } from '../../../common/api/types.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import { Form, openForm } from '../../../common/ui/form.js';
-import { apiOf, type Scope, subjectOf } from '../scope.js';
+import { APPLICATION, type Scope, subjectOf } from '../scope.js';
 
 /** A gradual release that is on its way. */
 export type RolloutState = NonNullable<ScopeStatus['rollout']>;
@@ -22,10 +22,10 @@ export function RolloutButtons({ scope, rollout }: RolloutButtonsProps): React.J
   const { release, stage, stages } = rollout;
   const isLast = stage + 1 === stages.length;
   const promotion = useAction(
-    () => request(`${apiOf(scope)}/rollout/promote`, { method: 'POST', body: { release, stage } }),
+    () => call('post', `${APPLICATION}/rollout/promote`, { path: scope, body: { release, stage } }),
     { done: () => (isLast ? `All instances get release ${release}` : 'The next stage has begun') },
   );
-  const choices = useAnswer<ReleaseChoices>(`${apiOf(scope)}/release-choices`).data;
+  const choices = useAnswer(`${APPLICATION}/release-choices`, { path: scope }).data;
   const isWaiting = rollout.status === 'awaiting-promotion';
   const mayPromote = isWaiting || (choices && choices.requiredStrategy === undefined);
   if (!may('writer', subjectOf(scope))) return null;
@@ -57,7 +57,7 @@ function AbortForm({
 }: RolloutButtonsProps & { readonly onDone: () => void }): React.JSX.Element {
   const [reason, setReason] = useState('');
   const { isRunning, problem, run } = useAction(
-    () => request(`${apiOf(scope)}/rollout/abort`, { method: 'POST', body: { reason } }),
+    () => call('post', `${APPLICATION}/rollout/abort`, { path: scope, body: { reason } }),
     { done: () => `All instances go back to release ${base}`, onDone, showsProblem: true },
   );
   return (

@@ -1,13 +1,12 @@
-import type { ScopeStatus } from '@corral/live-config';
-import type { ReleaseDiff } from '@corral/live-config/internal';
 import { Alert, Badge, Button, Group, Paper, Progress, Spoiler, Stack, Table, Text } from '@mantine/core';
 import { useMay } from '../../../common/access/identity.js';
+import type { ScopeStatus } from '../../../common/api/types.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import { Ago, useNowMs } from '../../../common/ui/ago.js';
 import { describeDuration } from '../../../common/ui/time.js';
 import { askToRollBack } from '../history/roll-back.js';
 import { ValueChanges } from '../publish/value-changes.js';
-import { apiOf, type Scope, subjectOf } from '../scope.js';
+import { APPLICATION, type Scope, subjectOf } from '../scope.js';
 import { RolloutButtons, type RolloutState } from './rollout-buttons.js';
 
 /** Shows a gradual release that is in progress, with its stages. */
@@ -20,7 +19,7 @@ export function Rollout({
 }): React.JSX.Element {
   const nowMs = useNowMs();
   const { base, release, seats = [], stage, stages, startedAtMs } = rollout;
-  const diff = useAnswer<ReleaseDiff>(`${apiOf(scope)}/diff?from=${base}&to=${release}`).data;
+  const diff = useAnswer(`${APPLICATION}/diff`, { path: scope, query: { from: base, to: release } }).data;
   return (
     <Paper withBorder p="md" component="section" aria-label="Rollout">
       <Stack gap="sm">
