@@ -1179,7 +1179,7 @@ export interface components {
     readonly PromoteDto: { readonly release?: number; readonly stage?: number };
     readonly AbortDto: { readonly reason: string };
     readonly RequestCountsDto: { readonly total: number; readonly failed: number; readonly refused?: number };
-    readonly RouteCountsDto: { readonly route: string; readonly counts: readonly number[]; readonly recent?: number };
+    readonly RouteCountsDto: { readonly route: string; readonly counts: readonly number[] };
     readonly CountAnswerDto: {
       readonly total: number;
       readonly failed: number;

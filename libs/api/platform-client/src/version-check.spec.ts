@@ -47,10 +47,10 @@ async function serve(answer: Answer, laterUrls: string[] = []) {
 const of = (version: string): OutgoingHttpHeaders => ({ 'x-corral-version': version });
 
 it.each([
-  ['a problem of an older platform', problem('not-found', 'no-route', of('0.5.0')), 'PlatformTooOldError'],
-  ['a stream of an older platform', stream(of('0.5.0')), 'PlatformTooOldError'],
+  ['a problem of an older platform', problem('not-found', 'no-route', of('0.6.0')), 'PlatformTooOldError'],
+  ['a stream of an older platform', stream(of('0.6.0')), 'PlatformTooOldError'],
   ['a problem of a later platform', problem('not-found', 'no-route', of('0.10.0')), 'PlatformProblemError'],
-  ['a stream of the previous release', stream(of('0.6.0')), 'served'],
+  ['a stream of the previous release', stream(of('0.7.0')), 'served'],
   ['a stream whose header a proxy has removed', stream(), 'served'],
   ["a proxy's 404", page(404), 'PlatformUnreachableError'],
 ])('judges %s', async (_name, answer, outcome) => {
@@ -59,15 +59,15 @@ it.each([
 
 it('passes an old platform over for an upgraded one, and keeps trying while that one is down', async () => {
   const upgraded = await serve(page(502));
-  const { ask } = await serve(stream(of('0.5.0')), [upgraded.url]);
+  const { ask } = await serve(stream(of('0.6.0')), [upgraded.url]);
   expect(await ask()).toBe('PlatformUnreachableError');
-  upgraded.served.answer = stream(of('0.6.0'));
+  upgraded.served.answer = stream(of('0.7.0'));
   expect(await ask()).toBe('served');
 });
 
 it('accepts a platform after its upgrade', async () => {
-  const { ask, served } = await serve(stream(of('0.5.0')));
+  const { ask, served } = await serve(stream(of('0.6.0')));
   await ask();
-  served.answer = stream(of('0.6.0'));
+  served.answer = stream(of('0.7.0'));
   expect(await ask()).toBe('served');
 });

@@ -6,7 +6,7 @@ import type { IncomingMessage } from 'node:http';
 import { PlatformTooOldError } from './errors.js';
 
 /** The oldest release whose platforms this client works with. */
-const VERSION_MIN = '0.6.0';
+const VERSION_MIN = '0.7.0';
 
 /** Returns the platform's version. An answer without the header may be a proxy's, so it passes. @throws PlatformTooOldError */
 export function checkVersion(url: string, response: IncomingMessage): string | undefined {

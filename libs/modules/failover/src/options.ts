@@ -262,7 +262,6 @@ function resolveReplication({ lifecycle, replication }: CandidateOptions): Repli
       lagMax,
       failsafeAddress: failsafe?.address,
       abilities: {
-        honorsReservations: true,
         canWatch,
         canReseed: lifecycle.reseed !== undefined,
         canRestart: lifecycle.restart !== undefined,

@@ -7,9 +7,6 @@ import { whileConnected } from '@corral/recipes/internal';
 
 const RETRY_MS = 5000;
 
-/** A platform of 0.6.0 leaves every lease to a platform without this mark, and does not call its roll. */
-const MARK = { knowsRollCalls: true };
-
 export interface PlatformDescription {
   /** The platform's host name and HTTP port. */
   readonly name: string;
@@ -164,7 +161,7 @@ export class PlatformMembership {
   }
 
   #entry(): string {
-    return JSON.stringify({ ...MARK, ...this.description, ...this.#report });
+    return JSON.stringify({ ...this.description, ...this.#report });
   }
 
   #notifyChange(): void {

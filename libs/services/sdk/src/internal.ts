@@ -33,7 +33,6 @@ export * from './lifecycle/in-progress.js';
 export * from './lifecycle/open-requests.js';
 export * from './lifecycle/process-state.js';
 export * from './lifecycle/server-activity.js';
-export { checkDefaultScope } from './names/check-default-scope.js';
 export * from './names/job-scope.js';
 export * from './names/warn-of-collisions.js';
 export * from './platform/platform-client.js';

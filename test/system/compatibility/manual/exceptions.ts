@@ -9,7 +9,12 @@ export interface Exception {
   readonly edits?: readonly { readonly page: string; readonly from: string; readonly to: string }[];
 }
 
-export const EXCEPTIONS: readonly Exception[] = [];
+export const EXCEPTIONS: readonly Exception[] = [
+  {
+    row: 'Programs of 0.6.0 are no longer supported',
+    names: ['http: RouteCountsDto > recent'],
+  },
+];
 
 /** Returns a page of the last release's manual, as its reader has it after the upgrade steps. */
 export function withUpgradeSteps(page: string, text: string): string {

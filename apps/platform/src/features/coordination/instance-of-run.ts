@@ -1,6 +1,6 @@
 /**
- * Finds the instance that has the name of a run's process. A run does not store its host, because a platform of 0.6.0 refuses unknown
- * fields. Two services may use the same id, and then only the job's own service counts.
+ * Finds the instance that has the name of a run's process. A run does not store its host.
+ * Two services may use the same id, and then only the job's own service counts.
  */
 export function instanceOfRun<Instance extends { readonly service: string }>(
   job: string,

@@ -27,7 +27,7 @@ import { pauseUnlessAborted } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import type { PreflightQuestion, SoakQuestion } from '../contract/config/responses.js';
 import type { CallOptions } from '../contract/operation.js';
-import { isProblem, isTransient, ProblemError } from '../contract/problem.js';
+import { isProblem, isTransient } from '../contract/problem.js';
 import type { LinkEvent } from '../contract/processes/link.js';
 import { remoteProblem } from './connection.js';
 import type { Follower } from './link/link-parts.js';
@@ -87,7 +87,6 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
       onAnswer: (events, isStale) => this.#receive(events, isStale),
       onError: (error) => this.#fail(error),
       onReportError: (error) => {
-        if (this.#reports?.repeatForOlderPlatform(error) === true) return;
         if (error.message !== lastWarning) settings.logger('warn', 'failed to report the release', { error });
         lastWarning = error.message;
       },
@@ -258,14 +257,6 @@ const SUBSCRIBER = '/v1/config/namespaces/{namespace}/applications/{application}
 const LEAVE_MS_MAX = 2500;
 const LEAVE_RETRY_MS = 250;
 const FLUSH_MS_MAX = 500;
-/** The fields of a report that a platform of 0.6.0 does not know. */
-const NEWER_FIELDS: readonly string[] = [
-  'abilities.declaration',
-  'needsRestart',
-  'waitingKeys',
-  'keyMissing',
-  'putOff',
-];
 
 const revisionOf = ({ defaultsRelease, release }: ReleaseNumbers): string => `${release}.${defaultsRelease}`;
 
@@ -314,17 +305,6 @@ export class SubscriptionReports {
     if (hadSoaked && !this.#subscriber.status.isHealthy) this.report();
   }
 
-  /**
-   * A platform of 0.6.0 refuses a report with a field that it does not know, and a load balancer may lead to one during an upgrade. Returns
-   * whether the error is that refusal. The next report has those fields again, because it may reach another platform.
-   */
-  repeatForOlderPlatform(error: Error): boolean {
-    const refused = error instanceof ProblemError ? error.extras.errors : undefined;
-    if (refused?.some(({ field }) => NEWER_FIELDS.includes(field)) !== true) return false;
-    this.#send({ omitsNewerFields: true });
-    return true;
-  }
-
   answerPreflight(id: string, error: string | undefined): void {
     this.#preflight = { id, error: error && cutError(error) };
     this.report();
@@ -371,7 +351,7 @@ export class SubscriptionReports {
     cancel();
   }
 
-  #send({ omitsNewerFields = false } = {}): void {
+  #send(): void {
     const { failure, isStarting, remarks, replaced, retracted, running: taken } = this.#subscriber.status;
     // A process reports no release until it has finished its start, because a wait would count that release as acknowledged.
     const running = isStarting ? taken && NO_RELEASE : taken;
@@ -382,15 +362,11 @@ export class SubscriptionReports {
     const accepted = shown && { revision: revisionOf(shown) };
     const rejection = rejected && {
       revision: revisionOf(rejected),
-      ...cutRejection(omitsNewerFields ? { error: rejected.error } : rejected),
+      ...cutRejection(rejected),
     };
     const said = rejection ? { ...rejection, running: accepted?.revision } : accepted;
     if (said === undefined) return;
     const { isHarmed: harmful, ...others } = remarks;
-    if (omitsNewerFields) {
-      others.abilities &&= { ...others.abilities, declaration: undefined };
-      others.putOff = undefined;
-    }
     this.#part.report({ ...said, harmful, ...others, soaked: this.#timers.soaked, preflight: this.#preflight });
   }
 

@@ -81,14 +81,12 @@ export interface ReplicaReport extends ReplicaState {
   readonly watched?: WatchedDatabase;
   /** What the candidate supports. */
   readonly abilities?: {
-    /** Always true. A primary of 0.6.0 restarts in place only if every candidate says so. */
-    readonly honorsReservations: boolean;
     readonly canWatch: boolean;
     readonly canReseed: boolean;
     readonly canRestart: boolean;
     readonly continuesAlone: boolean;
-    /** How many standbys the candidate's commits would wait for. A report of 0.6.0 lacks this field. */
-    readonly synchronousCount?: number;
+    /** How many standbys the candidate's commits would wait for. */
+    readonly synchronousCount: number;
   };
 }
 

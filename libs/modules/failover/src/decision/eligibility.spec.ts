@@ -13,7 +13,7 @@ const FRESH = { detachedFrom: 0 };
 const EMPTY = 'it is empty, or has lost its position in a restart';
 const NO_POSITION = 'it reports no replication position';
 const BELOW_FLOOR = 'it has not caught up with the primary that was handed back after maintenance';
-const ABILITIES = { honorsReservations: true, canWatch: true, canReseed: true, canRestart: true, continuesAlone: true };
+const ABILITIES = { synchronousCount: 0, canWatch: true, canReseed: true, canRestart: true, continuesAlone: true };
 
 const primary = (offset: number): CandidateReport => standby('a', offset, { role: 'primary' });
 const received = (offset: number, token = 5, timeline = 1) => ({ received: { token, position: at(offset, timeline) } });

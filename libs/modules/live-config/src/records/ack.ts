@@ -120,7 +120,7 @@ export function decodeAck(name: string, data: Uint8Array): Ack {
 }
 
 /**
- * Reads the rejection in a record. In the format of 0.6.0, which clients over gRPC also send, a rejection has only its text, so the
+ * Reads the rejection in a record. A rejection that was sent over gRPC, or stored by 0.6.0, has only its text, so the
  * fields are recovered from that. No other code may interpret the text.
  */
 function readRejection<Failed extends RejectionReason>(failed: Failed): Failed {

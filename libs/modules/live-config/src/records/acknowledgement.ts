@@ -23,7 +23,7 @@ export function rejectionFor(cause: unknown): RejectionReason {
   return { error: messageOf(cause), ...(isKeyMissing(cause) && { keyMissing: true }) };
 }
 
-/** What a subscriber can tell about a release. Subscribers up to 0.3.0 do not say. */
+/** What a subscriber can tell about a release. */
 export interface Abilities {
   readonly countsRequests: boolean;
   /** Why a subscriber that should count its requests cannot do so. */

@@ -80,7 +80,7 @@ export interface RequestComparison {
   readonly isWaiting?: boolean | undefined;
   /** The routes that matter most for the decision. */
   readonly routes?: readonly RouteComparison[] | undefined;
-  /** The gates no longer use this field. A controller of 0.6.0 that takes over fails without it. */
+  /** Always empty. Generated clients require the field. */
   readonly evidence: Readonly<Record<string, number | readonly number[]>>;
   /** The jobs and routes that the canaries have not run, in words. */
   readonly unseen?: readonly string[] | undefined;
@@ -94,7 +94,7 @@ export interface RequestSurvey {
   readonly round: number;
   /** The names of the subscribers that are to answer. */
   readonly asked: readonly string[];
-  /** A controller of 0.6.0 does not set this, because it cannot subtract counters. */
+  /** Always true. A subscriber that finds this field answers with its totals. */
   readonly isCumulative?: boolean | undefined;
   /**
    * How many canaries the rollout had named when this round began. A canary that was named later is not in `asked`, so its group has no

@@ -1,7 +1,4 @@
-/**
- * A process may be unable to apply a good release while it runs. It then reports a `RejectionReason` with `needsRestart`. Hosts of 0.6.0 know
- * that case only by the beginning of its text, so the texts below must keep their first words.
- */
+/** A process may be unable to apply a good release while it runs. It then reports a `RejectionReason` with `needsRestart`. */
 import { beginningsOf } from '../values/dotted-keys.js';
 import type { RejectionReason } from './acknowledgement.js';
 

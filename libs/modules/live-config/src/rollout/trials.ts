@@ -48,9 +48,7 @@ export function countQuestionsOf(
     const yieldsJobs = rollout
       ? !seesCandidate(rollout.state, instance)
       : watch!.goingBack !== undefined && earlierReleaseFor(watch, instance) === undefined;
-    return [
-      { key, round: survey.round, byRoute: true, isCumulative: survey.isCumulative, ...(yieldsJobs && { yieldsJobs }) },
-    ];
+    return [{ key, round: survey.round, byRoute: true, isCumulative: true, ...(yieldsJobs && { yieldsJobs }) }];
   });
 }
 

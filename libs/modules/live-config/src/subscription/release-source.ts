@@ -74,7 +74,7 @@ export interface ReleaseSource<Releases> {
   conceal(text: string, snapshot: ConfigSnapshot, running: ConfigSnapshot | undefined): string | Promise<string>;
   /** Reports `Subscriber.status` in the background, and keeps the report in place through outages. */
   report(): void;
-  /** Stores a declaration, and returns its id. The result is `undefined` if the subscriber may not, or the platform is of 0.6.0. */
+  /** Stores a declaration, and returns its id. The result is `undefined` if the subscriber may not. */
   declare(declaration: Declaration): Promise<string | undefined>;
   /** Called when `status.isHealthy` has changed. */
   healthChanged(): void;

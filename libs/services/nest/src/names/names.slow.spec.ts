@@ -1,7 +1,7 @@
 import 'reflect-metadata';
-import { Coordination, type CorralUses, type JobOptions } from '@corral/sdk/internal';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { type INestApplicationContext, Inject, Injectable, type Type } from '@nestjs/common';
+import type { CorralUses, JobOptions } from '@corral/sdk/internal';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { type INestApplicationContext, Injectable, type Type } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { TestCorral } from '../../testing/index.js';
 import { Exclusive } from '../jobs/exclusive.decorator.js';
@@ -71,47 +71,6 @@ describe('two services with the same job names', () => {
   it('share them without a warning with the scope "cluster"', async () => {
     expect(await startBoth({ scope: 'cluster' })).toEqual({ runs: 1, leaders: [true, false, false] });
     expect(warnings).toEqual([]);
-  });
-});
-
-describe.each(['job:cleanup', 'election:billing'])('while replicas of 0.6.0 use the name %s', (used) => {
-  const publish = (user: string) =>
-    corral.client.create(`/corral/jobs/_users/${used}/${user}`, '', { mode: 'ephemeral', createParents: true });
-
-  it('a replica of their service that names no scope is refused', async () => {
-    await publish('service=orders');
-    await expect(start(service('orders'), jobsWith())).rejects.toThrow(/would run it too.*jobScope: 'cluster'/);
-  });
-
-  it('a replica that learns of them only after its start shuts down, instead of serving without roles', async () => {
-    const kill = jest.spyOn(process, 'kill').mockReturnValue(true);
-    let answer!: () => void;
-    const answered = new Promise<void>((resolve) => (answer = resolve));
-    @Injectable()
-    class SlowCorral {
-      constructor(@Inject(Coordination) coordination: Coordination) {
-        const useName = coordination.useName.bind(coordination);
-        coordination.useName = async function* (...given) {
-          await answered;
-          yield* useName(...given);
-        };
-      }
-    }
-    await publish('service=orders');
-    const Jobs = jobsWith();
-    const jobs = (await start(service('orders'), Jobs, SlowCorral)).get(Jobs);
-    answer();
-    await corral.settle();
-    const signals = [...kill.mock.calls];
-    kill.mockRestore();
-    expect([jobs.isLeading, signals]).toEqual([false, [[process.pid, 'SIGTERM']]]);
-  });
-
-  it('it starts if it names the scope, and so does another service', async () => {
-    await publish('service=orders');
-    await start({ ...service('orders'), jobScope: 'cluster' }, jobsWith());
-    const Jobs = jobsWith();
-    expect((await start(service('users'), Jobs)).get(Jobs).isLeading).toBe(true);
   });
 });
 

@@ -56,15 +56,14 @@ export class ProcessState implements ProcessCondition {
   #registrar: Registered | undefined;
   #hasServer = false;
   #hasStarted = false;
-  #areRolesHeld = false;
   #isStopping = false;
   #wasFailing = false;
   #isStartComplete = false;
   #state: 'starting' | 'running' | 'stopping' | 'failed' = 'starting';
 
-  /** Whether the application's own start has ended, and nothing holds the roles back. */
+  /** Whether the application's own start has ended. */
   get mayRunRoles(): boolean {
-    return this.#hasStarted && !this.#areRolesHeld;
+    return this.#hasStarted;
   }
 
   /** Whether the application has a server that listens, or is expected to. */
@@ -203,14 +202,6 @@ export class ProcessState implements ProcessCondition {
   serving(): void {
     if (this.#state === 'starting') this.#become('running');
     this.#completeStart();
-  }
-
-  /** Keeps roles and scheduled jobs from beginning until the check has passed, and for good if it rejects. */
-  async holdRoles(check: Promise<unknown>): Promise<void> {
-    this.#areRolesHeld = true;
-    await check;
-    this.#areRolesHeld = false;
-    this.#changes.emit();
   }
 
   /** Records that a shutdown begins. Handlers of uncaught exceptions often close the application, which must not hide the crash. */

@@ -199,14 +199,6 @@ export class RouteCountsDto {
     example: [1, 0, 40, 2],
   })
   readonly counts!: number[];
-
-  @IntegerField({
-    description: 'Ignored. Subscribers of 0.6.0 send it in a past',
-    optional: true,
-    min: 0,
-    max: Number.MAX_SAFE_INTEGER,
-  })
-  readonly recent?: number;
 }
 
 /** The requests that a subscriber has served since it took its release, or between two rounds of a gate. */

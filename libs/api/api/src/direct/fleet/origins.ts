@@ -18,7 +18,7 @@ const LOOKUPS_MAX = 200;
 const ANSWER_MS = 5000;
 
 /**
- * Finds out where the processes run that do not say so themselves, such as the shard workers of releases up to 0.3.0. The members know the
+ * Finds out where the processes run that do not say so themselves, such as the clients of other libraries. The members know the
  * address from which each session is connected, and list it for the clients that watch a znode. The record of a lease has the address
  * from which its instance has registered.
  */

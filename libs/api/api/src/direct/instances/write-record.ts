@@ -27,14 +27,11 @@ export async function writeRecord(
   await compareAndSet(attempt, { triesMax: TRIES_MAX, shouldRetry });
 }
 
-/** Deletes a record, if it exists. Its copy goes too, because a reader of 0.6.0 would otherwise take that for the record. */
+/** Deletes a record, if it exists. */
 export async function removeRecord(client: Client, layout: Layout, { service, kind, id }: RecordKey): Promise<void> {
-  const remove = async (path: string): Promise<void> => {
-    try {
-      await client.delete(path);
-    } catch (error) {
-      if (!(error instanceof NoNodeError)) throw error;
-    }
-  };
-  await Promise.all([layout.record(service, kind, id), layout.recordCopy(service, kind, id)].map(remove));
+  try {
+    await client.delete(layout.record(service, kind, id));
+  } catch (error) {
+    if (!(error instanceof NoNodeError)) throw error;
+  }
 }

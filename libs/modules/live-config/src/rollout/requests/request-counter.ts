@@ -2,12 +2,10 @@ import type { HostClock } from '@corral/timing';
 import type { ReleaseNumbers } from '../../records/acknowledgement.js';
 import type { CountAnswer, CountQuestion, RouteCounts } from '../../records/counts.js';
 import type { RequestOutcome } from '../../records/request-outcome.js';
-import { WARM_UP_MS } from '../gate-watch.js';
 import {
   addTo,
   classOf,
   isCall,
-  isSignal,
   mergeRoutes,
   OTHER_CALLS,
   OTHER_REQUESTS,
@@ -43,7 +41,6 @@ export class RequestCounter {
   #releaseSinceMs: number;
   #before = NONE;
   #questions: readonly CountQuestion[] = [];
-  #marks = new Map<string, { readonly round: number; readonly ageMs: number; readonly totals: RouteHistograms }>();
   #answers: readonly CountAnswer[] = [];
 
   constructor(clock: HostClock) {
@@ -106,28 +103,19 @@ export class RequestCounter {
     this.#releaseSinceMs = this.#clock.nowMs();
     this.#steps = { older: NONE, newer: NONE, atMs: this.#releaseSinceMs };
     this.#answers = [];
-    this.#marks.clear();
   }
 
   /** Answers the open questions, all of which must be passed. Returns whether there is something new to report. */
   ask(questions: readonly CountQuestion[]): boolean {
-    const [before, marks] = [this.#answers, this.#marks];
+    const before = this.#answers;
     this.#questions = questions;
-    this.#marks = new Map();
-    this.#answers = questions.flatMap(({ isCumulative, key, round }): CountAnswer[] => {
-      const [last, known] = [marks.get(key), before.filter((each) => each.key === key)];
+    this.#answers = questions.map(({ key, round }): CountAnswer => {
+      const known = before.find((each) => each.key === key);
+      if (known?.round === round) return known;
       const ageMs = Math.round(this.#clock.nowMs() - this.#releaseSinceMs);
       const routes = this.#since(NONE);
-      this.#marks.set(key, last?.round === round ? last : { round, ageMs, totals: routes });
-      if (last?.round === round) return known;
-      const past = round % ROUNDS_PER_PAST === 0 || known.length === 0 ? this.#pastFor(key) : undefined;
-      if (isCumulative === true)
-        return [{ key, round, ageMs, ...sumsOf(routes), routes: listOf(routes), past: past && listOf(past) }];
-      // A platform of 0.6.0 asks for the last period alone, and would add the further signals to the requests.
-      if (last === undefined || last.ageMs < WARM_UP_MS) return [];
-      const added = this.#since(last.totals);
-      const plain = (all: RouteHistograms): RouteCounts[] => listOf(all).filter(({ route }) => !isSignal(route));
-      return [{ key, round, ...sumsOf(added), routes: plain(added), past: past && plain(past) }];
+      const past = round % ROUNDS_PER_PAST === 0 || known === undefined ? listOf(this.#pastFor(key)) : undefined;
+      return { key, round, ageMs, ...sumsOf(routes), routes: listOf(routes), past };
     });
     // The link repeats the last report in every message, so that must lose its answers when the questions end.
     return this.#answers.some((each) => !before.includes(each)) || (questions.length === 0 && before.length > 0);

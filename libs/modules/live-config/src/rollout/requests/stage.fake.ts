@@ -1,9 +1,10 @@
 import type { HostClock } from '@corral/timing';
 import type { Ack } from '../../records/ack.js';
-import type { CountAnswer, RequestComparison } from '../../records/counts.js';
+import type { CountAnswer, RequestComparison, RouteCounts } from '../../records/counts.js';
 import { type RolloutState, startRollout } from '../../records/rollout-state.js';
+import { WARM_UP_MS } from '../gate-watch.js';
 import type { Group } from '../groups.js';
-import { sumsOf } from '../routes/histogram.js';
+import { isSignal, type RouteHistograms, subtractRoutes, sumsOf } from '../routes/histogram.js';
 import { countQuestionsOf } from '../trials.js';
 import { RequestCounter } from './request-counter.js';
 import { autoResultOf } from './requests-gate.js';
@@ -15,6 +16,8 @@ const SOAK_S = 60;
 export class SimulatedStage {
   second = -600;
   readonly counters: RequestCounter[];
+  /** The answer that each counter gave in the round before, with the last past that it has sent. */
+  readonly #earlier = new WeakMap<RequestCounter, CountAnswer | undefined>();
   survey = new StageSurvey();
   state: RolloutState = {
     ...startRollout(2, 1, [{ select: { percent: 10 }, soakMs: SOAK_S * 1000, gate: 'auto' }], 0),
@@ -22,7 +25,7 @@ export class SimulatedStage {
     canaries: ['web-0'],
   };
 
-  /** The replicas answer with their `totals`, by `periods` as those of 0.6.0 do, or only with the `sums` of a period, as over gRPC. */
+  /** The replicas answer with their `totals`, by `periods` as the protocol allows, or only with the `sums` of a period, as over gRPC. */
   constructor(
     replicaCount: number,
     private readonly way: 'periods' | 'sums' | 'totals' = 'totals',
@@ -58,8 +61,8 @@ export class SimulatedStage {
   }
 
   #takeRound(): void {
-    const acks = this.counters.map(({ answers = [] }, i): Ack => {
-      const counts = answers.map((each) => (this.way === 'sums' ? inSums(each) : each));
+    const acks = this.counters.map((counter, i): Ack => {
+      const counts = this.#answersOf(counter);
       const release = i === 0 ? 2 : 1;
       return { instanceId: `web-${i}`, profiles: [], labels: {}, release, defaultsRelease: 0, details: { counts } };
     });
@@ -68,17 +71,35 @@ export class SimulatedStage {
     const requests = this.survey.next({ level: 'own', state: this.state }, [group], this.second * 1000);
     this.state = { ...this.state, requests };
     const own = { rollout: { state: this.state } } as never;
-    acks.forEach((one, i) =>
-      this.counters[i]!.ask(
-        countQuestionsOf({ own }, one).map((each) => ({ ...each, isCumulative: this.way === 'totals' })),
-      ),
-    );
+    this.counters.forEach((counter, i) => {
+      const [answer] = counter.answers ?? [];
+      this.#earlier.set(counter, answer && { ...answer, past: answer.past ?? this.#earlier.get(counter)?.past });
+      counter.ask(countQuestionsOf({ own }, acks[i]!));
+    });
+  }
+
+  #answersOf(counter: RequestCounter): readonly CountAnswer[] {
+    const { answers = [] } = counter;
+    if (this.way === 'totals') return answers;
+    const earlier = this.#earlier.get(counter);
+    if (earlier === undefined || earlier.ageMs! < WARM_UP_MS) return [];
+    const periods = answers.map((each) => inPeriod(each, earlier));
+    return this.way === 'sums' ? periods.map(inSums) : periods;
   }
 }
 
-const inSums = ({ past = [], routes: _routes, ...sums }: CountAnswer): CountAnswer => ({
+const histogramsOf = (routes: readonly RouteCounts[] = []): RouteHistograms =>
+  new Map(routes.map(({ counts, route }) => [route, counts]));
+
+function inPeriod({ key, past, round, routes }: CountAnswer, earlier: CountAnswer): CountAnswer {
+  const added = subtractRoutes(histogramsOf(routes), histogramsOf(earlier.routes));
+  const requests = [...added].filter(([route]) => !isSignal(route)).map(([route, counts]) => ({ route, counts }));
+  return { key, round, ...sumsOf(added), routes: requests, past: past ?? earlier.past };
+}
+
+const inSums = ({ past, routes: _routes, ...sums }: CountAnswer): CountAnswer => ({
   ...sums,
-  before: sumsOf(new Map(past.map(({ counts, route }) => [route, counts]))),
+  before: sumsOf(histogramsOf(past)),
 });
 
 export function poisson(mean: number, random: () => number): number {

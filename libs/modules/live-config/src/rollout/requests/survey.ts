@@ -143,7 +143,7 @@ const emptyComparison = (group: string): RequestComparison => ({
   canaries: NO_REQUESTS,
   others: NO_REQUESTS,
   result: 'unknown',
-  evidence: { logRatios: [0, 0, 0], expected: 0, succeeded: 0, variance: 0 },
+  evidence: {},
 });
 
 const added = (sum: RequestCounts, more: RequestCounts): RequestCounts => ({

@@ -96,7 +96,7 @@ function whyHeldBack(
 }
 
 function valueOf(source: PortableKey, target: EffectiveKey | undefined): Omit<KeyEdit, 'name'> {
-  const { isNumber, isSecret, isString, path, text } = source;
+  const { isSecret, isString, path, text } = source;
   const value = isSecret === true ? {} : { text };
   const replacesList = Array.isArray(target?.value);
   // Properties have no types but strings and lists, so their text takes the type of the single value that it replaces.
@@ -107,10 +107,7 @@ function valueOf(source: PortableKey, target: EffectiveKey | undefined): Omit<Ke
     return replacesOtherType && isSecret !== true
       ? { text, type: jsonIn(text) === undefined ? 'string' : 'json' }
       : value;
-  if (path !== undefined || Array.isArray(jsonIn(text))) return { ...value, type: 'json' };
-  // A client of 0.4.0 sends no path, and would reject an edit with a type.
-  const replacesString = typeof target?.value === 'string' && typeof jsonIn(text) !== 'number';
-  return { ...value, isNumber: replacesString || isNumber };
+  return { ...value, type: 'json' };
 }
 
 /** The mark would also remove the inherited keys below the name, so it is not used if there are any. */
