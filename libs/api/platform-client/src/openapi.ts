@@ -1178,6 +1178,7 @@ export interface components {
     };
     readonly PromoteDto: { readonly release?: number; readonly stage?: number };
     readonly AbortDto: { readonly reason: string };
+    readonly PreflightAnswerDto: { readonly id: string; readonly error?: string };
     readonly RequestCountsDto: { readonly total: number; readonly failed: number; readonly refused?: number };
     readonly RouteCountsDto: { readonly route: string; readonly counts: readonly number[] };
     readonly CountAnswerDto: {
@@ -1198,25 +1199,24 @@ export interface components {
       readonly validates: boolean;
       readonly declaration?: string;
     };
-    readonly PreflightAnswerDto: { readonly id: string; readonly error?: string };
     readonly AcknowledgementDto: {
-      readonly revision: string;
       readonly error?: string;
-      readonly profiles?: readonly string[];
-      readonly incarnation?: string;
-      readonly running?: string;
-      readonly harmful?: boolean;
       readonly needsRestart?: boolean;
       readonly waitingKeys?: readonly string[];
       readonly keyMissing?: boolean;
       readonly unconfirmed?: boolean;
       readonly restartPending?: boolean;
       readonly restarting?: boolean;
-      readonly putOff?: 'drained' | 'last-serving';
       readonly soaked?: readonly string[];
+      readonly preflight?: components['schemas']['PreflightAnswerDto'];
       readonly counts?: readonly components['schemas']['CountAnswerDto'][];
       readonly abilities?: components['schemas']['AbilitiesDto'];
-      readonly preflight?: components['schemas']['PreflightAnswerDto'];
+      readonly putOff?: 'drained' | 'last-serving';
+      readonly revision: string;
+      readonly profiles?: readonly string[];
+      readonly incarnation?: string;
+      readonly running?: string;
+      readonly harmful?: boolean;
     };
     readonly DeclarationDto: { readonly declaration: { readonly [key: string]: unknown } };
     readonly SpringImportDto: {
@@ -1235,6 +1235,7 @@ export interface components {
       readonly minMs?: number;
       readonly activity?: 'unknown' | 'busy' | 'quiet' | 'idle';
       readonly detail?: string;
+      readonly hasOnlyConnections?: boolean;
     };
     readonly CheckDto: {
       readonly path?: string;
@@ -2036,6 +2037,7 @@ export interface components {
         readonly minMs?: number;
         readonly activity?: 'unknown' | 'busy' | 'quiet' | 'idle';
         readonly detail?: string;
+        readonly hasOnlyConnections?: boolean;
       };
       readonly check?:
         components['schemas']['HttpCheck'] | components['schemas']['TcpCheck'] | components['schemas']['GrpcCheck'];
@@ -2240,6 +2242,7 @@ export interface components {
       readonly stale: readonly string[];
       readonly reported: readonly string[];
       readonly errors: readonly components['schemas']['LinkError'][];
+      readonly ignored?: readonly { readonly key: string; readonly fields: readonly string[] }[];
     };
     readonly LinkError: {
       readonly key: string;

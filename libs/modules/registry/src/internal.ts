@@ -28,6 +28,7 @@ export {
   usageOf,
 } from './callers/usage.js';
 export { checkLocalCopy, checkPoolOptions } from './check-options.js';
+export { DRAIN_FIELDS } from './instance/instance-drain.js';
 export { whole as checkWholeField, whole } from './check-value.js';
 export {
   allChecks,

@@ -6,6 +6,16 @@ import type { Answer, Body, HttpApi } from '../support/http-api.js';
 import { type VirtualPlatform, VirtualStage } from '../support/virtual-stage.js';
 
 const BODY_BYTES_MAX = 65_536;
+/** Only the bodies of these operations are reports of a process, in which unknown fields are ignored. */
+const REPORTS = [
+  'acknowledgeRelease',
+  'recordJobRun',
+  'reportCaller',
+  'reportCheck',
+  'reportShards',
+  'reportTraffic',
+  'storeJobRun',
+];
 
 /** A parameter of an operation, as far as it matters here. */
 interface Parameter {
@@ -15,6 +25,7 @@ interface Parameter {
 
 /** An endpoint of the document. */
 interface Operation {
+  readonly id: string;
   readonly method: string;
   readonly path: string;
   readonly parameters: readonly Parameter[];
@@ -23,7 +34,8 @@ interface Operation {
 
 function operationsOf(document: Body): Operation[] {
   return Object.entries(document.paths as Record<string, Record<string, Body>>).flatMap(([path, methods]) =>
-    Object.entries(methods).map(([method, { parameters = [], requestBody }]) => ({
+    Object.entries(methods).map(([method, { operationId, parameters = [], requestBody }]) => ({
+      id: operationId as string,
       method: method.toUpperCase(),
       path,
       parameters: parameters as Parameter[],
@@ -126,7 +138,10 @@ describe('every endpoint', () => {
 
   it('refuses fields and parameters that do not exist', async () => {
     const inBody = await wrongAnswers(
-      (operation) => (operation.hasBody ? [() => api.send(operation.method, pathOf(operation), { secret: 1 })] : []),
+      (operation) =>
+        operation.hasBody && !REPORTS.includes(operation.id)
+          ? [() => api.send(operation.method, pathOf(operation), { secret: 1 })]
+          : [],
       (answer) => isProblem(answer, 400, 'secret') || /secret does not exist/.test(String(answer.body.detail)),
     );
     const inQuery = await wrongAnswers(

@@ -1,4 +1,4 @@
-import { type InputClass, validateInput } from '@corral/api/internal';
+import { type IgnoredFields, type InputClass, validateInput } from '@corral/api/internal';
 import { type ArgumentMetadata, Injectable, type PipeTransform } from '@nestjs/common';
 
 /** Caches the result of validating an empty query against each class, because most requests have no query. */
@@ -27,8 +27,8 @@ export function readQuery(inputClass: InputClass, value: unknown): object {
 }
 
 /** Validates a body. An empty body arrives as `undefined`, and counts as an empty object. @throws ProblemError invalid-input */
-export function readBody(inputClass: InputClass, value: unknown): object {
-  return validateInput(inputClass, value === undefined ? {} : value);
+export function readBody(inputClass: InputClass, value: unknown, ignored?: IgnoredFields): object {
+  return validateInput(inputClass, value === undefined ? {} : value, '', ignored);
 }
 
 function isEmpty(query: unknown): boolean {

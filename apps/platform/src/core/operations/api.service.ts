@@ -5,10 +5,12 @@ import {
   type DeclaredOperation,
   type DirectCall,
   type Feature,
+  type IgnoredFields,
   type InputClass,
   invalidField,
   operationsOf,
   type Stream,
+  validateInput,
 } from '@corral/api/internal';
 import { actorOf, authorize, authorizeReader } from '@corral/serving';
 import { ANSWER_MS_MAX, type Ensemble } from '../ensemble/ensemble.js';
@@ -77,13 +79,14 @@ export abstract class ApiService<Operations> {
   }
 
   /** Validates the body of an HTTP request. A subclass may skip what it has validated before. @throws ProblemError invalid-input */
-  readBody(inputClass: InputClass, body: unknown): object {
-    return readBody(inputClass, body);
+  readBody(inputClass: InputClass, body: unknown, ignored?: IgnoredFields): object {
+    return readBody(inputClass, body, ignored);
   }
 
   /** Validates the path parameters and the input of an operation, which are given as one object. @throws ProblemError invalid-input */
-  check(name: keyof Operations & string, fields: object): object {
-    const { input, names } = checkRequest(this.#declared.get(name)!, fields);
+  check(name: keyof Operations & string, fields: object, ignored?: IgnoredFields): object {
+    const validate = (inputClass: InputClass, plain: object): object => validateInput(inputClass, plain, '', ignored);
+    const { input, names } = checkRequest(this.#declared.get(name)!, fields, validate);
     return { ...input, ...names };
   }
 

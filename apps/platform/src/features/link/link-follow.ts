@@ -1,5 +1,5 @@
 import { isProblem, isTransient } from '@corral/api';
-import { type FollowDto, invalidField, type LinkError } from '@corral/api/internal';
+import { type FollowDto, IgnoredFields, invalidField, type LinkError } from '@corral/api/internal';
 import { limits } from '@corral/live-config/internal';
 import { isSameJson } from '@corral/primitives';
 import { onceForEach } from '@corral/serving';
@@ -24,6 +24,8 @@ interface ReportingPart {
 interface Report {
   readonly given: object;
   readonly request: object;
+  /** The fields of `given` that this platform does not know. */
+  readonly ignored: readonly string[];
   /** What this platform has stored of a caller's report. */
   stored?: StoredReport;
 }
@@ -57,6 +59,10 @@ class FollowReports {
     return this.#report !== undefined && this.#state === 'stored';
   }
 
+  get ignoredFields(): readonly string[] | undefined {
+    return this.#report?.ignored.length === 0 ? undefined : this.#report?.ignored;
+  }
+
   /** Whether drains wait for the confirmations of this part. */
   get isCaller(): boolean {
     return this.#subscriber === undefined && this.#report !== undefined;
@@ -71,7 +77,7 @@ class FollowReports {
     if (this.#subscriber !== undefined) this.#renew(call);
     try {
       const isNew = !isSameJson(this.#report?.given, wanted.report);
-      if (isNew) this.#report = wanted.report && { given: wanted.report, request: this.#check(wanted) };
+      if (isNew) this.#report = wanted.report && this.#read(wanted, wanted.report);
       if (this.#report === undefined) return;
       if (this.#subscriber === undefined) return this.#confirm(this.#report, call, sequence);
       if (wanted.isReported === true && !this.#isRecordBehind) this.#state = 'stored';
@@ -128,13 +134,19 @@ class FollowReports {
       report.stored = instances.report(call, { ...report.request, sequence });
   }
 
-  #check({ caller, kind, report, request }: FollowDto): object {
+  #read(wanted: FollowDto, given: object): Report {
+    const ignored = new IgnoredFields('body');
+    return { given, request: this.#check(wanted, ignored), ignored: ignored.names };
+  }
+
+  #check({ caller, kind, report, request }: FollowDto, ignored: IgnoredFields): object {
     const { instances, subscriptions } = this.#link.kinds;
-    if (this.#subscriber !== undefined) return subscriptions.check('acknowledge', { ...report, ...this.#subscriber });
+    if (this.#subscriber !== undefined)
+      return subscriptions.check('acknowledge', { ...report, ...this.#subscriber }, ignored);
     const id = new URLSearchParams(caller).get('id');
     if (kind !== 'service' || id === null)
       throw invalidField('report', 'requires a subscriber, or a caller with an id');
-    return instances.check('reportCaller', { ...report, service: request['service'], id, sequence: 0 });
+    return instances.check('reportCaller', { ...report, service: request['service'], id, sequence: 0 }, ignored);
   }
 
   /** Renews the subscriber, also while its watch waits in the queue. */

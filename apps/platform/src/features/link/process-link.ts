@@ -5,6 +5,7 @@ import {
   LINK_WAIT_MS,
   type LinkAnswer,
   type LinkError,
+  type LinkIgnoredFields,
   type LinkLeaseError,
   type LinkMessageDto,
 } from '@corral/api/internal';
@@ -248,6 +249,7 @@ export class ProcessLink implements LinkContext, Resumable {
       gone: leases.gone,
       reported: [] as string[],
       errors: [] as LinkError[],
+      ignored: undefined as LinkIgnoredFields[] | undefined,
     };
     for (const [key, follow] of this.#follows) {
       for (const { data, kind, revision } of sizeBytes < ANSWER_BYTES_MAX ? follow.takeEvents(this.#mayBeLarge) : []) {
@@ -257,6 +259,8 @@ export class ProcessLink implements LinkContext, Resumable {
         text = typeof data === 'string' ? `${text}${data}}` : '}';
       }
       if (follow.reports.isStored) outcomes.reported.push(key);
+      const fields = follow.reports.ignoredFields;
+      if (fields !== undefined) (outcomes.ignored ??= []).push({ key, fields });
       if (follow.error !== undefined) outcomes.errors.push(follow.error);
       follow.error = undefined;
     }

@@ -51,6 +51,7 @@ export const SHARD_WORKERS: Feature<WorkerOperations> = {
       http: `PUT ${WORKERS}/{leaseId}/report`,
       grpc: 'Report',
       input: ReportDto,
+      report: 'body',
       message: ReportInput,
       role: 'writer',
       on: theShardGroup,

@@ -1,4 +1,4 @@
-import { CALLER_HEADER, type LongPollQuery, waitMsOf } from '@corral/api/internal';
+import { CALLER_HEADER, IGNORED_FIELDS_HEADER, type LongPollQuery, waitMsOf } from '@corral/api/internal';
 import { unpooled } from '@corral/client/internal';
 import { ANONYMOUS, type Caller, onceForEach } from '@corral/serving';
 import type { Subject } from '@corral/serving/rules';
@@ -153,6 +153,11 @@ export class HttpCall implements Call, ArrivingCall {
   markStale(): void {
     this.#isStale = true;
     void this.#reply.header('X-Corral-Stale', 'true');
+  }
+
+  /** Names in the answer the fields of a report that were ignored. */
+  nameIgnored(fields: readonly string[]): void {
+    if (fields.length > 0) this.#reply.raw.setHeader(IGNORED_FIELDS_HEADER, fields.join(', '));
   }
 
   checkRoom(): void {

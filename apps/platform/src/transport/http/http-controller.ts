@@ -1,4 +1,4 @@
-import { type DeclaredOperation, type Feature, nameInPath, operationsOf } from '@corral/api/internal';
+import { type DeclaredOperation, type Feature, IgnoredFields, nameInPath, operationsOf } from '@corral/api/internal';
 import { HttpCode, RequestMapping, RequestMethod, Res, type Type } from '@nestjs/common';
 import { readQuery } from '../../core/input/input.pipe.js';
 import {
@@ -49,7 +49,7 @@ export function httpController<Operations>(feature: Feature<Operations>, service
 
 /** The handler validates its input itself: Nest runs a pipe through several promises, which shows in the CPU time of a heartbeat. */
 function handlerOf(operation: DeclaredOperation, implied: object | undefined): Handler['handle'] {
-  const { answer, events, hasBody, input, name } = operation;
+  const { answer, events, hasBody, input, name, report } = operation;
   const [bodyClass, queryClass] = hasBody ? [input, operation.query] : [undefined, input];
   const names = Object.entries(operation.names).map(([field, rule]) => ({ field, rule }));
   const send = (call: HttpCall, result: unknown): void =>
@@ -57,7 +57,9 @@ function handlerOf(operation: DeclaredOperation, implied: object | undefined): H
   return function ({ call, request: { body, params, query } }: HttpReply) {
     const request: Fields = {};
     if (queryClass !== undefined) Object.assign(request, readQuery(queryClass, query));
-    if (bodyClass !== undefined) Object.assign(request, this.service.readBody(bodyClass, body));
+    const ignored = report && new IgnoredFields(report);
+    if (bodyClass !== undefined) Object.assign(request, this.service.readBody(bodyClass, body, ignored));
+    if (ignored !== undefined) call.nameIgnored(ignored.names);
     if (implied !== undefined) Object.assign(request, implied);
     for (const { field, rule } of names) request[field] = nameInPath(field, (params as Fields)[field] as string, rule);
     if (events !== undefined) return this.service.run(call, name, request, call.watcher(request));
@@ -79,13 +81,14 @@ function documentationOf(
     id,
     input,
     name,
+    report,
     status = 200,
     summary,
     tag = tableTag ?? table,
   } = operation;
   const query = hasBody ? operation.query : input;
   const result = `${table}.${name}`;
-  const plain = answer === 'state' ? RespondsWithState(result) : RespondsWithResult(status, result);
+  const plain = answer === 'state' ? RespondsWithState(result) : RespondsWithResult(status, result, report);
   return [
     ApiTags(tag),
     ApiOperation({ operationId: id, summary, ...(description !== undefined && { description }) }),

@@ -1,3 +1,4 @@
+import type { ReportPlace } from './input/ignored-fields.js';
 import type { InputClass } from './input/input-fields.js';
 import { checkName, type NameRule } from './input/names.js';
 import { validateInput } from './input/validate-input.js';
@@ -60,6 +61,8 @@ export interface OperationSpec<Request = never> {
   readonly grpc?: string;
   /** The rules for the fields that are not in the path. They are the query of a GET or DELETE, and otherwise the body. */
   readonly input?: InputClass;
+  /** The part of the input in which a process reports about itself. A platform ignores the fields in it that it does not know. */
+  readonly report?: ReportPlace;
   /** The rules for the query of a POST, PUT or PATCH. */
   readonly query?: InputClass;
   /** The rules for the whole gRPC message, if they differ from those of the route. */

@@ -1,13 +1,8 @@
 import { KEY_DIFFERS } from '../values/encryption/encrypted-value.js';
 import { limits } from '../values/limits.js';
-import type { Evidence, RejectionReason } from './acknowledgement.js';
+import { ERROR_LENGTH_MAX, type Evidence, type RejectionReason, WAITING_KEYS } from './acknowledgement.js';
 import { partsOfAckName } from './paths.js';
 import type { SubscriberInfo } from './types.js';
-
-/** The error that a subscriber reports is cut to this many characters. */
-const ERROR_LENGTH_MAX = 1000;
-/** A rejection names at most this many waiting keys, and none that is longer than this. */
-export const WAITING_KEYS = { max: 100, lengthMax: 256 } as const;
 
 /**
  * What a subscription tells other subscriptions, controllers and preflights. Older libraries report no details, and a hosted subscriber has

@@ -1,11 +1,16 @@
 /**
  * An acknowledgement is what a subscriber says about a release. It has this one type from the subscription's state to the znode, whether
- * the subscriber writes that itself or a platform does. To add a field, declare it here, fill it in `subscription/state.ts`, and give it
- * a rule in the platform's `AcknowledgementDto`.
+ * the subscriber writes that itself or a platform does. To add a fact, add it to its type and its table here, and fill it in
+ * `subscription/state.ts`. The platform derives its input rules from the tables.
  */
-import { messageOf } from '@corral/primitives';
+import { messageOf, type ReportFields, type ReportPart } from '@corral/primitives';
 import { isKeyMissing } from '../values/encryption/encrypted-value.js';
-import type { CountAnswer } from './counts.js';
+import { COUNT_ANSWER, type CountAnswer } from './counts.js';
+
+/** The error that a subscriber reports is cut to this many characters. */
+export const ERROR_LENGTH_MAX = 1000;
+/** A rejection names at most this many waiting keys, and none that is longer than this. */
+export const WAITING_KEYS = { max: 100, lengthMax: 256 } as const;
 
 /** Why a subscriber has not applied a release. The text is for people, and every decision reads the other fields. */
 export interface RejectionReason {
@@ -67,15 +72,84 @@ export interface Acknowledgement extends ReleaseNumbers, Remarks, Omit<Rejection
   readonly running?: ReleaseNumbers | undefined;
 }
 
-/** The fields are listed because a library's caller may pass an object with others, such as a snapshot with its secrets. */
-const EVIDENCE = Object.keys({
-  soaked: true,
-  preflight: true,
-  isHarmed: true,
-  counts: true,
-  abilities: true,
-  putOff: true,
-} satisfies Record<keyof Evidence, true>) as (keyof Evidence)[];
+/** What a subscriber sends to a platform besides its name and its revisions. The API calls `isHarmed` `harmful`. */
+export type SubscriberReport = Omit<Remarks, 'isHarmed'> &
+  Omit<RejectionReason, 'error'> &
+  Pick<Acknowledgement, 'error'>;
+
+const ERROR = { kind: 'text', min: 1, max: ERROR_LENGTH_MAX } as const;
+
+const ABILITIES: ReportPart<Abilities> = {
+  name: 'Abilities',
+  fields: {
+    countsRequests: { kind: 'flag', isRequired: true, description: 'It counts its requests for the gates' },
+    countProblem: { ...ERROR, description: 'Why it cannot count them, although it should' },
+    validates: {
+      kind: 'flag',
+      isRequired: true,
+      description: 'false: it finds a bad value only by running it, so preflights list it as unknown',
+    },
+    declaration: { kind: 'name', description: 'The id of the declaration of its keys' },
+  },
+};
+
+const PREFLIGHT_ANSWER: ReportPart<NonNullable<Evidence['preflight']>> = {
+  name: 'PreflightAnswer',
+  fields: {
+    id: { kind: 'text', min: 1, max: 128, isRequired: true, description: 'The id of the event', example: 'p1' },
+    error: { ...ERROR, description: 'Why the configuration would be rejected' },
+  },
+};
+
+const EVIDENCE_FIELDS: ReportFields<Omit<Evidence, 'isHarmed'>> = {
+  soaked: {
+    kind: 'texts',
+    max: 2,
+    lengthMax: 64,
+    description: 'The keys of the soak events whose time it has survived',
+  },
+  preflight: { kind: 'part', part: PREFLIGHT_ANSWER, description: 'Its answer to the last preflight event' },
+  counts: {
+    kind: 'parts',
+    part: COUNT_ANSWER,
+    max: 2,
+    description: 'Its answers to the counts of the last soak event',
+  },
+  abilities: { kind: 'part', part: ABILITIES, description: 'What it can tell about a release' },
+  putOff: {
+    kind: 'choice',
+    choices: ['drained', 'last-serving'],
+    description: 'Why its restart waits: it is drained, or it is the last to serve while another is drained',
+  },
+};
+
+export const SUBSCRIBER_REPORT_FIELDS: ReportFields<SubscriberReport> = {
+  error: {
+    ...ERROR,
+    description: 'Reason for rejecting the release; omit it to acknowledge',
+    example: 'discount.percent must be at most 50',
+  },
+  needsRestart: {
+    kind: 'flag',
+    description: 'With error: the process cannot apply the release while it runs, which does not count against it',
+  },
+  waitingKeys: {
+    kind: 'texts',
+    ...WAITING_KEYS,
+    description: 'With needsRestart: the keys, sections or variables whose new values a restart would apply',
+  },
+  keyMissing: { kind: 'flag', description: 'With error: the process lacks the key that has encrypted a value' },
+  unconfirmed: {
+    kind: 'flag',
+    description: 'The release that it runs is only delivered: its program has given no evidence of loading it',
+  },
+  restartPending: { kind: 'flag', description: 'A value of this release or an earlier one waits for a restart' },
+  restarting: { kind: 'flag', description: 'It is out of service while it restarts for a staged release' },
+  ...EVIDENCE_FIELDS,
+};
+
+/** Only these fields are stored, because a library's caller may pass an object with others, such as a snapshot with its secrets. */
+const EVIDENCE = [...Object.keys(EVIDENCE_FIELDS), 'isHarmed'] as (keyof Evidence)[];
 
 /** Returns the `details` that a znode holds for these remarks. */
 export function toDetails(remarks: Remarks): Evidence & { readonly isStarting?: true } {

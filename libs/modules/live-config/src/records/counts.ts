@@ -1,5 +1,13 @@
 /** What the gate `requests` stores in acknowledgements and in the state of a rollout. */
+import type { ReportPart } from '@corral/primitives';
 
+/** The number of counts in the histogram of a route. */
+export const CLASS_COUNT = 15;
+/** A process counts this many routes apart, and any further ones together. */
+export const ROUTES_MAX = 200;
+export const ROUTE_LENGTH_MAX = 120;
+
+/** A number of requests, and how many of them have failed. */
 export interface RequestCounts {
   readonly total: number;
   readonly failed: number;
@@ -41,6 +49,78 @@ export interface CountAnswer extends Pick<CountQuestion, 'key' | 'round'>, Reque
   /** The recent requests of each route before the release. They are not repeated in every answer. */
   readonly past?: readonly RouteCounts[] | undefined;
 }
+
+const COUNT = { kind: 'integer', min: 0, max: Number.MAX_SAFE_INTEGER } as const;
+
+const REQUEST_COUNTS: ReportPart<RequestCounts> = {
+  name: 'RequestCounts',
+  fields: {
+    total: { ...COUNT, isRequired: true, description: 'Requests that it has served', example: 500 },
+    failed: { ...COUNT, isRequired: true, description: 'Those of them that failed', example: 2 },
+    refused: { ...COUNT, description: 'Those of the others that it refused, as with a status of 4xx' },
+  },
+};
+
+const ROUTE_COUNTS: ReportPart<RouteCounts> = {
+  name: 'RouteCounts',
+  fields: {
+    route: {
+      kind: 'text',
+      min: 1,
+      max: ROUTE_LENGTH_MAX,
+      isRequired: true,
+      description: 'The method and the template',
+      example: 'GET /orders/:id',
+    },
+    counts: {
+      ...COUNT,
+      kind: 'integers',
+      itemsMax: CLASS_COUNT,
+      isRequired: true,
+      description:
+        'How many failed, were refused, and were served in each of 12 classes of duration, and how many hang after 14 s. The first class ends at 33 ms, each further one at √3 times the one before, and the last has no end. Trailing zeros may be left out',
+      example: [1, 0, 40, 2],
+    },
+  },
+};
+
+export const COUNT_ANSWER: ReportPart<CountAnswer> = {
+  name: 'CountAnswer',
+  fields: {
+    ...REQUEST_COUNTS.fields,
+    key: {
+      kind: 'text',
+      min: 1,
+      max: 64,
+      isRequired: true,
+      description: 'The key in the soak event',
+      example: 'own:12',
+    },
+    round: { ...COUNT, isRequired: true, description: 'The round that has ended the period' },
+    ageMs: {
+      ...COUNT,
+      description:
+        'If the question has isCumulative: for how long it has run its release. The counts are then those of that whole time',
+    },
+    before: { kind: 'part', part: REQUEST_COUNTS, description: 'Its requests on the previous release' },
+    failedInRow: {
+      ...COUNT,
+      description: 'Its failures on this release, including the first 10 s, as long as it has served no request',
+    },
+    routes: {
+      kind: 'parts',
+      part: ROUTE_COUNTS,
+      max: ROUTES_MAX,
+      description: 'The same requests by route, if the question has byRoute',
+    },
+    past: {
+      kind: 'parts',
+      part: ROUTE_COUNTS,
+      max: ROUTES_MAX,
+      description: 'Its recent requests before the release, by route',
+    },
+  },
+};
 
 export interface RouteFigures extends RequestCounts {
   /** About nine in ten served requests took less than this time. A value above 14 s means that they hang. The field is absent if none was served. */

@@ -1,5 +1,5 @@
 /** These pure functions decide when a draining instance may stop. A process that shuts down and an evacuation apply the same rules. */
-import type { InstanceDrain } from '../instance/instance.js';
+import type { InstanceDrain } from '../instance/instance-drain.js';
 import type { DrainReport, InstanceActivity } from './caller.js';
 
 /** A proxy that has confirmed, or a client whose DNS answer has just expired, may still have a call on its way for this long. */
@@ -52,10 +52,7 @@ export function describeActivity(activity: InstanceActivity, mayReuseConnections
   return `${connections} open ${connections === 1 ? 'connection' : 'connections'}${origin}`;
 }
 
-/**
- * Returns whether an instance has reported open connections, but no call on them. Only the text of `describeActivity` tells, because
- * services of 0.6.0 report nothing else, and platforms of 0.6.0 refuse a further field.
- */
-export function hasOnlyConnections({ detail = '' }: InstanceDrain): boolean {
-  return /^\d+ open connection/.test(detail);
+/** Returns whether an instance has reported open connections, but no call on them. A service of 0.7.0, or over gRPC, says so only in its text. */
+export function hasOnlyConnections({ detail = '', hasOnlyConnections: reported }: InstanceDrain): boolean {
+  return reported ?? /^\d+ open connection/.test(detail);
 }

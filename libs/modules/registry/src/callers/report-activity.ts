@@ -1,9 +1,10 @@
 import type { Timers } from '@corral/client';
 import { pause } from '@corral/timing';
-import type { InstanceDrain, ServiceInstance } from '../instance/instance.js';
+import type { InstanceDrain } from '../instance/instance-drain.js';
+import type { ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import type { InstanceActivity } from './caller.js';
-import { describeActivity, hasOnlyConnections } from './drain-timing.js';
+import { describeActivity } from './drain-timing.js';
 
 const SAMPLE_MS = 250;
 /**
@@ -75,7 +76,7 @@ async function reportUntilUp({ activity, registration, signal, timers }: Activit
       reported === undefined ||
       found.activity !== reported.activity ||
       // An evacuation waits for a call without a limit, so it must learn at once of a call that begins on an open connection.
-      (hasOnlyConnections(reported) && found.activity === 'busy' && !hasOnlyConnections(found)) ||
+      (reported.hasOnlyConnections === true && found.activity === 'busy' && found.hasOnlyConnections !== true) ||
       (found.detail !== reported.detail && reportAge >= DETAIL_SAMPLES_MIN);
     if (isNews && (!isQuiet || idleCount >= idleCountMin)) {
       const drain: InstanceDrain = { ...(minMs !== undefined && { minMs }), ...found };
@@ -92,7 +93,14 @@ async function reportUntilUp({ activity, registration, signal, timers }: Activit
 function drainOf(activity: InstanceActivity | undefined, startedBefore: number | undefined): InstanceDrain {
   if (activity === undefined) return {};
   const detail = describeActivity(activity, true)?.slice(0, limits.reasonLengthMax);
-  if (detail !== undefined) return { activity: activity.isOnlyPolled === true ? 'quiet' : 'busy', detail };
+  if (detail !== undefined) {
+    const hasCalls = (activity.calls ?? 0) > 0;
+    return {
+      activity: activity.isOnlyPolled === true ? 'quiet' : 'busy',
+      detail,
+      ...(!hasCalls && { hasOnlyConnections: true }),
+    };
+  }
   // A short call can begin and end between two samples.
   if (activity.startedCalls !== startedBefore) return { activity: 'busy', detail: 'calls that keep arriving' };
   return { activity: activity.hasUncountedConnections === true ? 'quiet' : 'idle' };

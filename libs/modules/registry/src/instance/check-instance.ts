@@ -5,14 +5,8 @@ import { isIP } from 'node:net';
 import { flag, given, number, oneOf, optional, record, text, whole } from '../check-value.js';
 import { DEFAULT_CHECK } from '../checks/check-results.js';
 import { InvalidInstanceError } from '../errors.js';
-import type {
-  HealthCheckSpec,
-  InstanceDrain,
-  InstanceSpec,
-  InstanceStatus,
-  NamedCheckSpec,
-  UriSpec,
-} from './instance.js';
+import { checkDrain } from './instance-drain.js';
+import type { HealthCheckSpec, InstanceSpec, InstanceStatus, NamedCheckSpec, UriSpec } from './instance.js';
 import { limits } from './limits.js';
 import { checkPortName, checkPorts } from './named-ports.js';
 
@@ -63,7 +57,7 @@ export function checkInstanceSpec(spec: InstanceSpec): InstanceSpec {
     weight: optional(spec.weight, (value) => number('weight', value, 0, limits.weightMax)),
     version: optional(spec.version, (value) => text('version', value)),
     status: optional(spec.status, status),
-    drain: optional(spec.drain, drain),
+    drain: optional(spec.drain, checkDrain),
     check: optional(spec.check, (value) => activeCheck('check', value, spec)),
     checks: optional(spec.checks, (value) => namedChecks(value, spec)),
     uriSpec: optional(spec.uriSpec, uriSpec),
@@ -109,17 +103,6 @@ function hostAddresses(value: unknown): string[] {
     throw new InvalidInstanceError('hostAddresses', `must be a list of at most ${limits.hostAddressesMax} addresses`);
   }
   return Array.from(value, (each, index) => text(`hostAddresses.${index}`, each));
-}
-
-function drain(value: unknown): InstanceDrain {
-  const { activity, detail, minMs } = record('drain', value);
-  return {
-    ...given('minMs', minMs, (each) => whole('drain.minMs', each, 0, limits.drainMinMsMax)),
-    ...given('activity', activity, (each) =>
-      oneOf('drain.activity', each, ['unknown', 'busy', 'quiet', 'idle'] as const),
-    ),
-    ...given('detail', detail, (each) => text('drain.detail', each)),
-  };
 }
 
 /** A tag may not contain a comma, because queries and Prometheus labels join tags with commas. */

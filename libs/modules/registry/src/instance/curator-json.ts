@@ -10,10 +10,10 @@
 import { resultsIn } from '../checks/check-results.js';
 import { InstanceFormatError } from '../errors.js';
 import { isTag } from './check-instance.js';
+import { type InstanceDrain, readDrain } from './instance-drain.js';
 import type {
   CheckState,
   HealthCheckSpec,
-  InstanceDrain,
   InstanceHealth,
   InstanceLease,
   InstanceStatus,
@@ -34,7 +34,6 @@ export type PayloadStyle = 'none' | 'spring';
 const SERVICE_TYPES: readonly ServiceType[] = ['DYNAMIC', 'STATIC', 'PERMANENT', 'DYNAMIC_SEQUENTIAL'];
 
 const STATUSES: readonly InstanceStatus[] = ['UP', 'DOWN', 'DRAINING'];
-const ACTIVITIES: readonly InstanceDrain['activity'][] = ['unknown', 'busy', 'quiet', 'idle'];
 
 const PORT_MAX = 65_535;
 
@@ -152,19 +151,10 @@ export function instanceFrom(service: string, id: string, root: unknown): Regist
   // An operator of an earlier release sets the status to UP without removing the field.
   const ownStatus = instance.status === 'UP' ? undefined : STATUSES.find((each) => each === corral['ownStatus']);
   if (ownStatus !== undefined) instance.ownStatus = ownStatus;
-  if (isObject(corral['drain'])) instance.drain = drainOf(corral['drain']);
+  if (isObject(corral['drain'])) instance.drain = readDrain(corral['drain']);
   if (Array.isArray(corral['hostAddresses']))
     instance.hostAddresses = corral['hostAddresses'].filter((each) => typeof each === 'string');
   return instance as RegisteredInstance;
-}
-
-function drainOf({ activity, detail, minMs }: Record<string, unknown>): InstanceDrain {
-  const known = ACTIVITIES.find((each) => each === activity);
-  return {
-    ...(Number.isSafeInteger(minMs) && (minMs as number) >= 0 && { minMs: minMs as number }),
-    ...(known !== undefined && { activity: known }),
-    ...(typeof detail === 'string' && { detail }),
-  };
 }
 
 /** The JSON object in the data of a znode; `undefined` when there is none. */

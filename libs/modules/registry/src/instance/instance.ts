@@ -1,5 +1,6 @@
 /** What a service says of one of its instances, and what consumers see of it. */
 import { isServing } from '@corral/probes';
+import type { InstanceDrain } from './instance-drain.js';
 
 /** The status of an instance. A `DRAINING` instance finishes its calls, and gets no new ones. */
 export type InstanceStatus = 'UP' | 'DOWN' | 'DRAINING';
@@ -119,19 +120,6 @@ export interface UriSpec {
 
 /** Curator's kinds of registration. Corral's static instances are `PERMANENT`, and all others `DYNAMIC`. */
 export type ServiceType = 'DYNAMIC' | 'STATIC' | 'PERMANENT' | 'DYNAMIC_SEQUENTIAL';
-
-/** How long an instance needs to finish its calls. An evacuation of its host waits for it. */
-export interface InstanceDrain {
-  /** The least time from the start of a drain until the instance may stop. */
-  readonly minMs?: number | undefined;
-  /**
-   * Whether the instance has calls in flight. The value is `unknown` while the instance is UP, `quiet` if it has no calls but cannot count
-   * its connections, and absent if its process cannot tell.
-   */
-  readonly activity?: 'unknown' | 'busy' | 'quiet' | 'idle' | undefined;
-  /** A readable description of the calls or connections that keep the instance busy, or of the connections that a quiet one still has. */
-  readonly detail?: string | undefined;
-}
 
 /** The fields with which an instance registers. */
 export interface InstanceSpec {

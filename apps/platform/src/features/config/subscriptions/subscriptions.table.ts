@@ -82,6 +82,7 @@ export const SUBSCRIPTIONS: Feature<SubscriptionOperations> = {
       http: `POST ${SUBSCRIBER}/acknowledgement`,
       status: 204,
       input: AcknowledgementDto,
+      report: 'body',
       role: 'reader',
       on: theNamespace,
       viewersMayNot: 'acknowledge releases',

@@ -1,4 +1,4 @@
-import { TRAFFIC_ID_SEPARATOR, TrafficReportDto, validateInput } from '@corral/api/internal';
+import { IgnoredFields, TRAFFIC_ID_SEPARATOR, TrafficReportDto, validateInput } from '@corral/api/internal';
 import { answerSurveys, Survey } from '@corral/client/internal';
 import { nodeName } from '@corral/model';
 import { Registry, type ServiceInstance } from '@corral/registry';
@@ -102,7 +102,10 @@ export class TrafficReports implements OnApplicationBootstrap, OnApplicationShut
 /** Any client may answer a survey, with any text. */
 function reportsIn(text: string): Reports {
   try {
-    return (JSON.parse(text) as Reports).map(([id, report]) => [id, validateInput(TrafficReportDto, report)]);
+    return (JSON.parse(text) as Reports).map(([id, report]) => [
+      id,
+      validateInput(TrafficReportDto, report, '', new IgnoredFields('body')),
+    ]);
   } catch {
     return [];
   }

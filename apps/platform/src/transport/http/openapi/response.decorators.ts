@@ -1,4 +1,5 @@
 /** These decorators describe the successful response of a handler in the OpenAPI document. */
+import { IGNORED_FIELDS_HEADER, type ReportPlace } from '@corral/api/internal';
 import { applyDecorators, HttpCode } from '@nestjs/common';
 import { ApiHeader, ApiOkResponse, ApiResponse } from '../../../core/openapi/api.decorators.js';
 
@@ -35,11 +36,19 @@ export function RespondsWith<Name extends SchemaName>(
 /** The document replaces a reference with this prefix by the schema that was generated from the type of a row. */
 export const RESULT_REF = '#/results/';
 
+const IGNORED_FIELDS = {
+  [IGNORED_FIELDS_HEADER]: {
+    description: 'The fields of the report that the platform does not know, and has ignored',
+    schema: { type: 'string' },
+  },
+} as const;
+
 /** The handler returns the result of a row, such as `failover.switchover`. */
-export function RespondsWithResult(status: number, row: string): MethodDecorator {
+export function RespondsWithResult(status: number, row: string, report?: ReportPlace): MethodDecorator {
   return ApiResponse({
     status,
     description: 'Success',
+    ...(report !== undefined && { headers: IGNORED_FIELDS }),
     ...(status !== 204 && { schema: { $ref: RESULT_REF + row } }),
   });
 }

@@ -98,6 +98,7 @@ export const JOBS: Feature<JobOperations> = {
       http: 'PUT /v1/jobs/{name}/runs',
       status: 204,
       input: StoredRunDto,
+      report: 'body',
       ...OF_HOLDER,
     },
     get: {
@@ -130,6 +131,7 @@ export const JOBS: Feature<JobOperations> = {
       http: `PUT ${LEASE}/run`,
       status: 204,
       input: JobRunDto,
+      report: 'body',
       ...OF_HOLDER,
     },
     release: {

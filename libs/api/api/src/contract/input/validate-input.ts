@@ -2,6 +2,7 @@ import { nearest } from '@corral/primitives';
 import type { ValidationError } from 'class-validator';
 import { type FieldProblem, invalidFields } from '../problem.js';
 import { passesFastPath } from './fast-path.js';
+import type { IgnoredFields } from './ignored-fields.js';
 import { type Conversion, fieldsOf, type InputClass } from './input-fields.js';
 import { Validator } from './validators.js';
 
@@ -16,14 +17,21 @@ type Fields = Record<string, unknown>;
 
 interface ValidationContext {
   readonly problems: FieldProblem[];
+  readonly ignored: IgnoredFields | undefined;
   readonly isUnset: (value: unknown, field: Conversion | undefined) => boolean;
 }
 
 /**
  * Returns the input as an instance of its class, validated by class-validator. Errors put `prefix`, such as `query.`, before field names.
+ * With `ignored`, the unknown fields of a report are left out and collected there.
  * @throws ProblemError that names the invalid and the unknown fields
  */
-export function validateInput<T extends object>(inputClass: InputClass<T>, plain: unknown, prefix = ''): T {
+export function validateInput<T extends object>(
+  inputClass: InputClass<T>,
+  plain: unknown,
+  prefix = '',
+  ignored?: IgnoredFields,
+): T {
   if (!isObject(plain) || Array.isArray(plain)) {
     throw invalidFields([{ field: prefix === '' ? 'body' : prefix.slice(0, -1), message: 'must be an object' }]);
   }
@@ -32,6 +40,7 @@ export function validateInput<T extends object>(inputClass: InputClass<T>, plain
     plain,
     prefix,
     (value, field) => value === undefined || (value === null && field?.mayBeNull === true),
+    ignored,
   );
 }
 
@@ -54,22 +63,24 @@ function read<T extends object>(
   plain: Fields,
   prefix: string,
   isUnset: ValidationContext['isUnset'],
+  ignored?: IgnoredFields,
 ): T {
   const problems: FieldProblem[] = [];
-  const input = readObject(inputClass, plain, prefix, { problems, isUnset });
+  const input = readObject(inputClass, plain, prefix, { problems, isUnset, ignored });
   if (problems.length > 0) throw invalidFields(problems.slice(0, PROBLEMS_MAX));
   return input as T;
 }
 
 /** Nested objects are converted only after their field is valid, so the bound of a list is checked before its items. */
 function readObject(inputClass: InputClass, plain: Fields, prefix: string, context: ValidationContext): object {
-  const { isUnset, problems } = context;
+  const { ignored, isUnset, problems } = context;
   const fields = fieldsOf(inputClass);
   const input = Object.create(inputClass.prototype as object) as Fields;
   for (const name of Object.keys(plain)) {
     if (problems.length >= PROBLEMS_MAX) return input;
     const field = fields.get(name);
     if (isUnset(plain[name], field)) continue;
+    if (field === undefined && ignored?.ignores(prefix + name) === true) continue;
     if (field === undefined) problems.push({ field: prefix + name, message: unknownField(name, [...fields.keys()]) });
     else input[name] = field.fromText ? field.fromText(plain[name]) : plain[name];
   }

@@ -107,6 +107,12 @@ export interface LinkError {
   readonly problem: LinkProblem;
 }
 
+/** A part whose report has fields that the platform does not know. The rest of that report counts. */
+export interface LinkIgnoredFields {
+  readonly key: string;
+  readonly fields: readonly string[];
+}
+
 /** The news for a process. */
 export interface LinkAnswer {
   /** Whether the platform reaches the ensemble. */
@@ -120,6 +126,8 @@ export interface LinkAnswer {
   /** The keys of the parts whose acknowledgement is stored. */
   readonly reported: readonly string[];
   readonly errors: readonly LinkError[];
+  /** The fields of reports that were ignored. It is absent if there are none. */
+  readonly ignored?: readonly LinkIgnoredFields[] | undefined;
 }
 
 /** The long poll that carries all that a process holds and follows. `remoteApi` calls it automatically. */

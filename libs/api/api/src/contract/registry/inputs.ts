@@ -1,6 +1,8 @@
+import type { InstanceDrain } from '@corral/registry';
 import {
   ADDRESS_RULE,
   CHECK_METHODS,
+  DRAIN_FIELDS,
   isAddress,
   isPortName,
   isServiceName,
@@ -28,6 +30,7 @@ import {
   TextsField,
 } from '../input/fields.js';
 import { Converted } from '../input/input-fields.js';
+import { reportClass } from '../input/report-class.js';
 import type { NameRule } from '../input/names.js';
 
 /** The rule for the names of services and the ids of instances. */
@@ -203,26 +206,7 @@ export class CheckReportDto {
 }
 
 /** How long an instance needs to finish its calls. */
-export class InstanceDrainDto {
-  @IntegerField({
-    description: 'The least time that an evacuation waits after it has drained the instance',
-    optional: true,
-    min: 0,
-    max: limits.drainMinMsMax,
-  })
-  readonly minMs?: number;
-
-  @ChoiceField({
-    description:
-      'Whether it has calls in flight. Register with unknown, and report busy or idle while it is not UP; quiet means no calls, but perhaps open connections',
-    optional: true,
-    choices: ['unknown', 'busy', 'quiet', 'idle'],
-  })
-  readonly activity?: 'unknown' | 'busy' | 'quiet' | 'idle';
-
-  @TextField({ description: 'For people: what keeps it busy', optional: true, ...TEXT })
-  readonly detail?: string;
-}
+export class InstanceDrainDto extends reportClass<InstanceDrain>(DRAIN_FIELDS) {}
 
 /** The fields that an instance registers with, and may change later. */
 @FastPath()

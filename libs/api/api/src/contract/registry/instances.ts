@@ -98,6 +98,7 @@ export const INSTANCES: Feature<InstanceOperations> = {
       status: 204,
       grpc: 'ReportCaller',
       input: CallerReportDto,
+      report: 'body',
       role: 'reader',
       on: theService,
       rate: 'renewals',

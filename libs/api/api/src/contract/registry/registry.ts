@@ -186,6 +186,7 @@ export const REGISTRY: Feature<RegistryOperations> = {
       status: 204,
       grpc: 'ReportCheck',
       input: CheckReportDto,
+      report: 'body',
       role: 'writer',
       on: theService,
       effect: 'idempotent',

@@ -91,6 +91,7 @@ export const TRAFFIC: Feature<TrafficOperations> = {
       summary: 'Report the recent requests of an instance, after the link has asked for them',
       http: `PUT ${SERVICE_PATH}/instances/{id}/traffic`,
       input: TrafficReportDto,
+      report: 'body',
       role: 'writer',
       on: theService,
       rate: 'renewals',

@@ -3,7 +3,7 @@
  * of duration. The first class ends at 33 ms, each further one at √3 times the end of the one before, and the last is for requests that hang.
  * A long download or event does not hang, so it falls into the class before that one.
  */
-import type { RequestCounts } from '../../records/counts.js';
+import { CLASS_COUNT, type RequestCounts } from '../../records/counts.js';
 import type { RequestOutcome } from '../../records/request-outcome.js';
 
 export type Histogram = readonly number[];
@@ -27,8 +27,9 @@ export interface Window extends Span {
   readonly formerlyUnknown: number;
 }
 
-export const [FAILED, REFUSED, FASTEST, SLOWEST] = [0, 1, 2, 14];
-export const CLASS_COUNT = SLOWEST + 1;
+export { CLASS_COUNT, ROUTE_LENGTH_MAX, ROUTES_MAX } from '../../records/counts.js';
+
+export const [FAILED, REFUSED, FASTEST, SLOWEST] = [0, 1, 2, CLASS_COUNT - 1];
 
 /** Returns the shortest duration that falls into a class. */
 export const startMsOf = (index: number): number => Math.round((100 / 3) * 3 ** ((index - FASTEST - 1) / 2));
@@ -37,9 +38,6 @@ const STARTS_MS = Array.from({ length: CLASS_COUNT }, (_, index) => startMsOf(in
 /** A request whose answer has not begun after this time is counted at once, with an infinite duration, because it may never end. */
 export const HANG_MS = startMsOf(SLOWEST);
 
-/** A process counts this many routes apart, and any further ones together. */
-export const ROUTES_MAX = 200;
-export const ROUTE_LENGTH_MAX = 120;
 /** The name for the requests without a route template, which in some programs are all. */
 export const OTHER_REQUESTS = 'other requests';
 /** The name for the requests that a router has rejected, as it does with those of a scanner. */

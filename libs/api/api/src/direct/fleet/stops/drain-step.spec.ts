@@ -24,6 +24,7 @@ it.each<[string, DrainReport, InstanceDrain | undefined, number]>([
   ['an idle instance with a drain time', PROXY, { activity: 'idle', minMs: 15_000 }, 15],
   ['an idle instance with DNS clients', DNS, { activity: 'idle' }, 31],
   ['a connection that may carry a call', POOL, { activity: 'busy', detail: OPEN }, 100],
+  ['such a connection in a field', POOL, { activity: 'busy', detail: 'a socket', hasOnlyConnections: true }, 100],
   ['such a connection behind a TCP proxy', TCP, { activity: 'busy', detail: OPEN }, 100],
   ['such a connection with DNS clients', DNS, { activity: 'busy', detail: OPEN }, 100],
   ['such a connection with a long DNS TTL', { ...DNS, cacheMs: 300_000 }, { activity: 'busy', detail: OPEN }, 331],
