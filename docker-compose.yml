@@ -7,6 +7,8 @@ x-corral:
   image: corral
   pull_policy: never
   read_only: true
+  # Commands such as `corral restore` need a temporary directory, which a read-only root lacks.
+  tmpfs: [/tmp]
   restart: unless-stopped
 
 # `docker compose up --wait` returns when everything is healthy. A coordinator is when it is in an ensemble, a platform when it reaches one.

@@ -334,8 +334,6 @@ spec:
                   valueFrom: { secretKeyRef: { name: corral-members, key: operator.auth } }
                 - { name: CORRAL_CA_FILE, value: /etc/corral/ca.crt }
                 - { name: CORRAL_CERT_FILE, value: /etc/corral/tls-combined.pem }
-                # The check restores the copy there. An emptyDir would make "kubectl drain" refuse the pod.
-                - { name: TMPDIR, value: /backups }
               resources: {"limits":{"memory":"1Gi"},"requests":{"cpu":"250m","memory":"256Mi"}}
               volumeMounts:
                 - { name: backups, mountPath: /backups }

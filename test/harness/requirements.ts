@@ -38,3 +38,6 @@ export const needsApache: Requirement = whyNoApache;
 
 /** Needs the build of `apps/cli`. */
 export const needsCorral: Requirement = whyNoCorral;
+
+/** Needs root, as for a namespace or another user. */
+export const needsRoot: Requirement = () => (process.getuid?.() === 0 ? undefined : 'it requires root');

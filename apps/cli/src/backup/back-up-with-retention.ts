@@ -2,7 +2,7 @@ import type { Client } from '@corral/client';
 import { recordBackup } from '@corral/platform/internal';
 import { BackupTree, renameDurably, writeBackupFile } from '@corral/storage';
 import { existsSync, mkdirSync, rmSync, statfsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { CommandFailedError } from '../command.js';
 import { withDirectoryLock } from '../lock-directory.js';
 import { datedName, expiredBackups, listDatedBackups } from './dated-backups.js';
@@ -29,18 +29,37 @@ export async function backUpWithRetention(
     directory,
     () => `another backup is writing to ${directory}`,
     async () => {
-      checkSpace(directory);
-      const [unchecked, path] = [join(directory, 'unchecked'), join(directory, datedName(startedAtMs))];
-      const { chunks, summary } = await streamSnapshotFile(client, rate);
-      await writeBackupFile(unchecked, chunks);
-      await (await BackupTree.open(unchecked)).close();
-      renameDurably(unchecked, path);
+      const path = join(directory, datedName(startedAtMs));
+      const summary = await writeCheckedCopy(client, path, rate);
       const expired = expiredBackups(listDatedBackups(directory), startedAtMs, keepMs);
       for (const each of expired) rmSync(each.path);
       await recordBackup(client, { startedAtMs, checkedAtMs: Date.now() });
-      return [`${path}: ${summary()}; checked`, ...expired.map((each) => `deleted ${each.path}`)];
+      return [`${path}: ${summary}; checked`, ...expired.map((each) => `deleted ${each.path}`)];
     },
   );
+}
+
+/**
+ * Writes a copy under a temporary name, restores it as a check, and only then gives it its name. All of that happens beside `path`, because
+ * a container's temporary directory may be read-only, or too small for the tree.
+ */
+async function writeCheckedCopy(client: Client, path: string, rate: RateLimit): Promise<string> {
+  const directory = dirname(path);
+  const scratch = join(directory, 'unchecked');
+  // The caller holds the directory's lock, so anything here was left by a backup that was killed.
+  rmSync(scratch, { recursive: true, force: true });
+  checkSpace(directory);
+  mkdirSync(scratch, { mode: 0o700 });
+  try {
+    const copy = join(scratch, 'copy');
+    const { chunks, summary } = await streamSnapshotFile(client, rate, scratch);
+    await writeBackupFile(copy, chunks);
+    await (await BackupTree.open(copy, undefined, scratch)).close();
+    renameDurably(copy, path);
+    return summary();
+  } finally {
+    rmSync(scratch, { recursive: true });
+  }
 }
 
 function checkSpace(directory: string): void {

@@ -34,12 +34,16 @@ export interface SnapshotFileStream {
 }
 
 /** Streams the tree with all that was acknowledged before the call. @throws NoAuthError */
-export async function streamSnapshotFile(client: Client, rate: RateLimit): Promise<SnapshotFileStream> {
+export async function streamSnapshotFile(
+  client: Client,
+  rate: RateLimit,
+  scratchDirectory?: string,
+): Promise<SnapshotFileStream> {
   let isOneMoment = true;
   const { pieces, zxid } = await openFreshSnapshot(client).catch((error: unknown) => {
     if (!(error instanceof UnimplementedError)) throw error;
     isOneMoment = false;
-    return readWholeTree(client);
+    return readWholeTree(client, scratchDirectory);
   });
   const file = new SnapshotFileEncoder();
   const summary = (): string =>
@@ -95,10 +99,10 @@ interface ReadZnode {
  * Reads the tree of a server that sends no snapshots, such as Apache ZooKeeper, znode by znode. What clients write meanwhile may be in it or not. Ephemeral
  * znodes and sessions are left out.
  */
-export async function readWholeTree(client: Client): Promise<SnapshotStream> {
+export async function readWholeTree(client: Client, scratchDirectory = tmpdir()): Promise<SnapshotStream> {
   await client.sync();
   const zxid = client.lastZxid;
-  const directory = mkdtempSync(join(tmpdir(), 'corral-backup-'));
+  const directory = mkdtempSync(join(scratchDirectory, 'corral-backup-'));
   const file = join(directory, 'znodes');
   try {
     const acls = await spoolZnodes(client, file);

@@ -47,8 +47,6 @@ spec:
                   valueFrom: { secretKeyRef: { name: {{ .Release.Name }}-members, key: operator.auth } }
                 - { name: CORRAL_CA_FILE, value: /etc/corral/ca.crt }
                 - { name: CORRAL_CERT_FILE, value: /etc/corral/tls-combined.pem }
-                # The check restores the copy there. An emptyDir would make "kubectl drain" refuse the pod.
-                - { name: TMPDIR, value: /backups }
               resources: {{ toJson .Values.memberResources }}
               volumeMounts:
                 - { name: backups, mountPath: /backups }

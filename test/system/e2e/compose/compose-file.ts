@@ -11,6 +11,9 @@ export interface ComposeService {
   readonly command: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
   readonly ports?: readonly string[];
+  readonly read_only?: boolean;
+  readonly tmpfs?: readonly string[];
+  readonly user?: string;
   readonly volumes: readonly (string | ComposeVolume)[];
   readonly depends_on?: Readonly<Record<string, { readonly condition: string }>>;
   readonly healthcheck?: {
@@ -43,4 +46,19 @@ export function volumesOf({ volumes }: ComposeService): ReadonlyMap<string, stri
       return [target, source];
     }),
   );
+}
+
+/** Returns the places of the volumes that a service may write to. Docker adds an anonymous one for each `VOLUME` of the image. */
+export function writableTargetsOf({ volumes }: ComposeService): string[] {
+  const named = volumes.flatMap((each) => {
+    if (typeof each !== 'string') return each.read_only ? [] : [each.target];
+    const [, target = '', mode] = each.split(':');
+    return mode === 'ro' ? [] : [target];
+  });
+  return [...new Set([...named, ...imageVolumes()])];
+}
+
+function imageVolumes(): string[] {
+  const [, list = '[]'] = /^VOLUME (.*)$/m.exec(readFileSync(join(repositoryRoot(), 'Dockerfile'), 'utf8')) ?? [];
+  return JSON.parse(list) as string[];
 }

@@ -1,12 +1,23 @@
 /** The services of docker-compose.yml as processes of this machine: the same commands, with the same configuration, on loopback. */
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { returnPorts, takeFreePorts } from '../../../harness/index.js';
-import { repositoryRoot } from '../../../harness/repository.js';
+
 import { TestProcess, type TestProcessOptions } from '../../../harness/test-process.js';
-import { readComposeServices, volumesOf } from './compose-file.js';
+import { readComposeServices, volumesOf, writableTargetsOf } from './compose-file.js';
+import { type Container, inContainer, ownerOfVolume, userOf } from './container.js';
 
 /** The programs listen at these ports in their containers. */
 const LISTENED = { coordinator: ['2281', '2888', '3888', '8180'], platform: ['8181', '8182'] };
@@ -42,6 +53,8 @@ export class ComposeProject {
   /** Creates a project, and reserves a free port of this machine for each `service:port`. */
   static async open(): Promise<ComposeProject> {
     const project = new ComposeProject();
+    // The services do not run as root.
+    chmodSync(project.#directory, 0o755);
     for (const name of project.services.keys()) {
       const listened = LISTENED[name.replace(/-\d$/, '') as keyof typeof LISTENED] ?? [];
       const taken = await takeFreePorts({ first: 24_000, last: 24_999 }, listened.length);
@@ -88,7 +101,8 @@ export class ComposeProject {
     const local = nodeArguments(words).map((word) =>
       word.replace(/127\.0\.0\.1:(\d+)/, (_place, port: string) => `127.0.0.1:${own ?? this.port(name, port)}`),
     );
-    return endOf(this.#spawn(name, local));
+    // Docker runs a health check without the entry point.
+    return endOf(this.#spawn(name, local, {}, false));
   }
 
   async kill(name: string): Promise<void> {
@@ -112,13 +126,26 @@ export class ComposeProject {
     return Object.fromEntries(Object.entries(environment).map(([key, text]) => [key, this.#here(name, text)]));
   }
 
-  #spawn(name: string, words: readonly string[], options: TestProcessOptions = {}): TestProcess {
-    return new TestProcess(
-      process.execPath,
-      // The addresses that `init` writes stay those of the containers, because `#configure` adapts them later.
-      words.map((word) => (/^--(config|data)-dir=/.test(word) ? word : this.#here(name, word))),
-      { cwd: repositoryRoot(), ...options },
-    );
+  #spawn(name: string, words: readonly string[], options: TestProcessOptions = {}, hasEntryPoint = true): TestProcess {
+    // The addresses that `init` writes stay those of the containers, because `#configure` adapts them later.
+    const args = words.map((word) => (/^--(config|data)-dir=/.test(word) ? word : this.#here(name, word)));
+    const [command, ...rest] = inContainer(this.#containerOf(name, hasEntryPoint), args);
+    return new TestProcess(command!, rest, options);
+  }
+
+  #containerOf(name: string, hasEntryPoint: boolean): Container {
+    const service = this.#service(name);
+    const { read_only: isReadOnly = false, tmpfs = [] } = service;
+    return {
+      root: join(this.#directory, 'root'),
+      isReadOnly,
+      hasTmpfs: tmpfs.some((each) => each.split(':')[0] === '/tmp'),
+      volumes: writableTargetsOf(service).map((target) => ({
+        path: this.#placeOf(name, target),
+        owner: ownerOfVolume(target),
+      })),
+      user: userOf(service, hasEntryPoint),
+    };
   }
 
   /**
@@ -131,7 +158,6 @@ export class ComposeProject {
 
   /** Copies the service's part of what `init` wrote, with the addresses, ports and directories of this machine. */
   #configure(service: string): void {
-    mkdirSync(this.#placeOf(service, '/data'), { recursive: true });
     const volume = volumesOf(this.#service(service)).get(CONFIGURATION);
     if (volume === undefined) return;
     const place = this.#placeOf(service, CONFIGURATION);
@@ -139,6 +165,12 @@ export class ComposeProject {
     for (const file of readdirSync(place).filter((name) => /(yaml|env)$/.test(name))) {
       const text = readFileSync(join(place, file), 'utf8');
       writeFileSync(join(place, file), this.#here(service, text));
+    }
+    // A container mounts the files that `init` wrote, so the copies need the same owners and modes.
+    for (const file of ['.', ...readdirSync(place)]) {
+      const { gid, mode, uid } = statSync(join(this.#directory, volume, file));
+      chownSync(join(place, file), uid, gid);
+      chmodSync(join(place, file), mode);
     }
   }
 

@@ -1,6 +1,7 @@
 /** What docker-compose.yml describes, as processes: the same commands, the same configuration, on the ports of this machine. */
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { HttpsApi } from '../https-api.js';
+import { describeWith, needsRoot } from '../../../harness/requirements.js';
 import { until } from '../../../harness/until.js';
 import { ComposeProject, variablesOf } from './compose-project.js';
 
@@ -12,7 +13,7 @@ interface Page {
   readonly pricing?: { readonly discountPercent?: number };
 }
 
-describe('docker-compose.yml', () => {
+describeWith('docker-compose.yml', [needsRoot], () => {
   let project: ComposeProject;
   let coordinators: string[];
   let platforms: string[];
@@ -83,7 +84,7 @@ describe('docker-compose.yml', () => {
 
   it('takes backups, and keeps running', async () => {
     const backups = project.start('backups');
-    await backups.untilOutput(/\.snapshot|checked/, START_MS_MAX);
+    await backups.untilOutput(/\.backup: .*; checked/, START_MS_MAX);
     await untilHealthy('backups');
     expect(backups.child.exitCode).toBeNull();
     await project.kill('backups');

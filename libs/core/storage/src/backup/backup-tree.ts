@@ -32,18 +32,24 @@ export class BackupTree {
     this.#store = store;
   }
 
-  /** Close it when it is no longer used. @throws BackupDamagedError, BackupIncompleteError */
-  static open(from: string, until?: PointInTime): Promise<BackupTree> {
-    return BackupTree.#of((outDirectory) => copyBackup({ from, outDirectory, until }));
+  /**
+   * Restores a backup below `scratchDirectory`. Close the tree when it is no longer used.
+   * @throws BackupDamagedError, BackupIncompleteError
+   */
+  static open(from: string, until?: PointInTime, scratchDirectory = tmpdir()): Promise<BackupTree> {
+    return BackupTree.#of((outDirectory) => copyBackup({ from, outDirectory, until }), scratchDirectory);
   }
 
   /** The tree of a stopped server after its whole log. The server's files are not changed. */
   static ofServer(files: Omit<ExportOptions, 'outDirectory'>): Promise<BackupTree> {
-    return BackupTree.#of((outDirectory) => exportForApache({ ...files, outDirectory }));
+    return BackupTree.#of((outDirectory) => exportForApache({ ...files, outDirectory }), tmpdir());
   }
 
-  static async #of(writeDataDirectory: (directory: string) => Promise<unknown>): Promise<BackupTree> {
-    const directory = mkdtempSync(join(tmpdir(), 'corral-restore-'));
+  static async #of(
+    writeDataDirectory: (directory: string) => Promise<unknown>,
+    scratchDirectory: string,
+  ): Promise<BackupTree> {
+    const directory = mkdtempSync(join(scratchDirectory, 'corral-restore-'));
     try {
       await writeDataDirectory(directory);
       const files = join(directory, 'version-2');
