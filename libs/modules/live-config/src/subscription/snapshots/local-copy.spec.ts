@@ -1,7 +1,7 @@
 import { FileCopy } from '@corral/recipes/internal';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { KeyRing } from '../../values/encryption/key-ring.js';
@@ -84,8 +84,14 @@ describe('a file copy', () => {
   it('leaves the old one when the new one cannot be written', async () => {
     const file = new FileCopy(join(folder, 'cart.conf'));
     await file.write(Buffer.from('one'));
-    writeFileSync(join(folder, 'plain'), 'x');
-    await expect(new FileCopy(join(folder, 'plain', 'cart.conf')).write(Buffer.from('two'))).rejects.toThrow();
+    // A file handle also writes a stream, so this write breaks off after its first bytes, as on a full disk.
+    function* breakingOff() {
+      yield Buffer.from('tw');
+      throw new Error('no space left');
+    }
+    await expect(file.write(breakingOff() as unknown as Uint8Array)).rejects.toThrow('no space left');
     expect(readFileSync(file.name, 'utf8')).toBe('one');
+    await file.write(Buffer.from('three'));
+    expect([readFileSync(file.name, 'utf8'), readdirSync(folder)]).toEqual(['three', ['cart.conf']]);
   });
 });
