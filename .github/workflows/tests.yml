@@ -24,10 +24,9 @@ jobs:
         with: { fetch-depth: 0, persist-credentials: false }
       - name: Let root use the runner's clone
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@v2
+        with: { init-shell: none, micromamba-binary-path: /usr/local/bin/micromamba }
       - if: github.event_name == 'pull_request'
         run: .ci/run
-      - if: github.event_name != 'pull_request'
-        uses: mamba-org/setup-micromamba@v2
-        with: { init-shell: none, micromamba-binary-path: /usr/local/bin/micromamba }
       - if: github.event_name != 'pull_request'
         run: npm run test:all

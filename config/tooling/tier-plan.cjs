@@ -1,22 +1,28 @@
 /**
- * Applies the table in tiers.cjs to the specs of the repository. For `.ci/run`, where CORRAL_SELECTION is `ci` or `all`:
+ * Applies the table in tiers.cjs to the specs of the repository. For `.ci/run`, where CORRAL_SELECTION is `changed`, `ci` or `all`:
  *
- *   node tier-plan.cjs steps      a line for each suite that runs: tier, name and place, separated by tabs
+ *   node tier-plan.cjs steps      a line for each suite that runs: its tier and its name, separated by a tab
  *   node tier-plan.cjs omitted    what CI does not run
  */
 
 const { execFileSync } = require('node:child_process');
-const { existsSync } = require('node:fs');
+const { existsSync, readFileSync } = require('node:fs');
 const path = require('node:path');
+const { affectedBy } = require('./changed-specs.cjs');
 const { ALL, NONE, SLOW, suites } = require('./tiers.cjs');
 
 const rootDir = path.resolve(__dirname, '../..');
 
-const isCiSelection = () => process.env['CORRAL_SELECTION'] === 'ci';
+/** `.ci/run --changed` runs these suites in full, whatever has changed. */
+const ALWAYS = ['quick', 'tidy', 'mission'];
+
+/** A spec that needs the host's network, for its downloads. */
+const HOST_PLACES = ['online', 'disk', 'host'];
+
+const selection = () => process.env['CORRAL_SELECTION'] ?? 'all';
 const folderOf = ({ tier, name }) => `test/${tier}/${name}`;
 
-/** The specs of `slow` lie beside the code, so the table names them from the root. */
-const pathOf = (suite, spec) => `${suite.name === 'slow' ? `${spec}.slow` : `${folderOf(suite)}/${spec}`}.spec.ts`;
+const pathOf = (suite, spec) => `${folderOf(suite)}/${spec}.spec.ts`;
 
 /** Returns the paths of the specs that the table names for a suite, to select them or to leave them out. */
 const namedSpecs = (suite) =>
@@ -38,15 +44,19 @@ function suiteOf(spec) {
   return suites.find((suite) => suite.name === owner);
 }
 
+let listedSpecs;
+
 /** The paths of all specs, from the root of the repository. */
-function allSpecs() {
+const allSpecs = () => (listedSpecs ??= listSpecs());
+
+function listSpecs() {
   const args = ['ls-files', '--cached', '--others', '--exclude-standard', '*.spec.ts', '*.spec.tsx'];
   const listed = execFileSync('git', args, { cwd: rootDir, encoding: 'utf8' }).trim().split('\n');
   return listed.filter((spec) => existsSync(path.join(rootDir, spec))).sort();
 }
 
 function variablesOf(suite) {
-  return { ...suite.variables, ...(isCiSelection() && suite.ciVariables) };
+  return { ...suite.variables, ...(selection() !== 'all' && suite.ciVariables) };
 }
 
 /** Returns the shell command of a suite, in which "$@" stands for the arguments of the caller. */
@@ -54,15 +64,60 @@ function commandOf(suite) {
   if (suite.command !== undefined) return suite.command;
   // A flag must follow the name of the project, or Jest would take the caller's paths for further projects.
   const flags = suite.tier === 'virtual' ? ['--no-watchman'] : ['--runInBand', '--forceExit', '--verbose'];
-  // Jest fails if a selected path does not exist.
-  if (isCiSelection() && suite.ci !== ALL) flags.push('--runTestsByPath', ...selectedSpecs(suite));
   return `exec npm run -s jest -- --selectProjects ${suite.name} ${flags.join(' ')} "$@"`;
 }
 
-function steps() {
-  const selected = suites.filter(({ ci }) => ci !== NONE || !isCiSelection());
-  return selected.map(({ tier, name, place }) => [tier, name, place].join('\t'));
+/** Returns the specs of a suite that this run covers. */
+function specsToRun(suite) {
+  if (selection() === 'all' || ALWAYS.includes(suite.name)) return ownSpecs(suite);
+  if (selection() === 'ci') return selectedSpecs(suite);
+  if (suite.tier !== 'virtual') return [];
+  const changedFiles = readFileSync(process.env['CORRAL_CHANGED_FILES'], 'utf8').split('\0');
+  return ownSpecs(suite).filter(affectedBy(changedFiles));
 }
+
+/**
+ * Returns the jobs of a suite. One of the virtual tier is a single job, whose workers take all cores and share their compiled modules. In
+ * the other tiers each spec is a job, because it mostly waits for its processes.
+ */
+function jobsOfSuite(suite) {
+  const { command, name, place, tier } = suite;
+  const job = { name, suite: name, tier, place };
+  if (command !== undefined) return selection() === 'all' || (selection() === 'ci' && suite.ci === ALL) ? [job] : [];
+  const specs = specsToRun(suite);
+  if (tier !== 'virtual') {
+    const shortName = (spec) => spec.slice(`test/${tier}/`.length, -'.spec.ts'.length);
+    return specs.map((spec) => ({ ...job, name: shortName(spec), specs: [spec] }));
+  }
+  if (specs.length === ownSpecs(suite).length) return [job];
+  return specs.length === 0 ? [] : [{ ...job, specs }];
+}
+
+/** Returns the jobs of the named tiers and suites, or of all, in the order in which they should start. */
+function jobsOf(names, durationOf = () => 0) {
+  const isWanted = ({ name, tier }) => names.length === 0 || names.includes(name) || names.includes(tier);
+  const jobs = suites.filter(isWanted).flatMap(jobsOfSuite);
+  const virtual = jobs.filter(({ tier }) => tier === 'virtual');
+  // These form one line, which must begin early. They keep the table's order, because a suite may use what an earlier one has downloaded.
+  const onHost = jobs.filter(({ place }) => HOST_PLACES.includes(place));
+  // A long job that starts last would leave the other cores idle.
+  const others = jobs.filter((job) => !virtual.includes(job) && !onHost.includes(job));
+  return [...virtual, ...onHost, ...others.sort((a, b) => durationOf(b.name) - durationOf(a.name))];
+}
+
+/** Returns the first waiting job that may start beside the running ones, if any may. */
+function nextJob(waiting, running, { cores, hasOwnNetworks, idleCores }) {
+  const coresOf = ({ tier }) => (tier === 'virtual' ? cores : 1);
+  const takenCores = running.reduce((sum, job) => sum + coresOf(job), 0);
+  const hasFreeCore = takenCores < cores;
+  // Specs that wait leave their cores idle. Their number is limited all the same, because they may all get busy at once.
+  const hasIdleCore = idleCores >= 0.75 && running.length < 2 * cores;
+  if (!hasFreeCore && !hasIdleCore) return undefined;
+  const isOnHost = ({ place }) => !hasOwnNetworks || HOST_PLACES.includes(place);
+  return waiting.find((job) => !isOnHost(job) || !running.some(isOnHost));
+}
+
+const steps = () => [...new Set(jobsOf([]).map(({ suite, tier }) => `${tier}\t${suite}`))];
 
 function omitted() {
   const short = (spec) => spec.replace(/^test\/|\.spec\.ts$/g, '');
@@ -80,6 +135,6 @@ function omitted() {
   });
 }
 
-module.exports = { allSpecs, commandOf, namedSpecs, suiteOf, variablesOf };
+module.exports = { allSpecs, commandOf, jobsOf, namedSpecs, nextJob, suiteOf, variablesOf };
 
 if (require.main === module) process.stdout.write(`${{ steps, omitted }[process.argv[2]]().join('\n')}\n`);

@@ -1,6 +1,5 @@
 /**
- * The suites of each tier, in the order of their lanes in `.ci/run`, and what CI selects from them. `npm run test:all` ignores the selection.
- * The selection has a budget of CPU time, and test/README.md says in which order it is spent.
+ * The suites of each tier, and what CI selects from them. CI runs all of the virtual tier, and `npm run test:all` ignores the selection.
  *
  * name       Also the name of the suite's folder, `test/<tier>/<name>`, and of its Jest project. `npm run suite -- NAME` runs it.
  *            The specs beside the code belong to `quick`, or to `slow` if they are named `*.slow.spec.ts`.
@@ -8,12 +7,12 @@
  * needsBuild The suite runs built code, as all suites outside the virtual tier do.
  * isQuiet    What the code under test logs is shown only with a test that fails. `console.log` is always shown.
  * timeoutS   Ends a test that hangs, so it is far above what a test needs on a busy machine. The default is 120.
- * place      Where `.ci/run` puts the suite. offline: in its own network, with TMPDIR in memory. macos: likewise, under the conditions of
+ * place      Where `.ci/run` puts a spec. offline: in its own network, with TMPDIR in memory. macos: likewise, under the conditions of
  *            test/harness/like-macos.sh. online: TMPDIR is in memory, and it reaches Maven and npm. disk: online, with TMPDIR on a real
- *            disk. host: as the caller.
+ *            disk. host: as the caller. The last three share the host's ports and their downloads, so only one such spec runs at a time.
  * variables  The environment of every run; `ciVariables` is added in CI. The caller's own variables override both.
  * ci         ALL, NONE, the selected specs, or `{ except }` with those that are left out. A spec is named by its path below the suite's
- *            folder, without `.spec.ts`; in `slow`, by its path from the root, without `.slow.spec.ts`. CI runs each spec in full.
+ *            folder, without `.spec.ts`. CI runs each spec in full.
  */
 
 const ALL = 'all';
@@ -21,6 +20,9 @@ const NONE = [];
 
 /** Matches the specs beside the code that are too slow for `npm test`. */
 const SLOW = '\\.slow\\.spec\\.ts$';
+
+/** The Dockerfile's version of Node.js. */
+const IMAGE_NODE = '26';
 
 const suites = [
   {
@@ -38,86 +40,14 @@ const suites = [
     isQuiet: true,
     needsBuild: true,
     place: 'macos',
-    ci: {
-      except: [
-        'apps/coordinator/src/admin/admin',
-        'apps/platform/src/moved-connections',
-        'libs/api/serving/src/health/health-checker',
-        'libs/api/serving/src/health/vanished-instance-prober',
-        'libs/api/serving/src/leases/lease-storm',
-        'libs/api/serving/src/leases/moving-leases',
-        'libs/api/serving/src/subscribers/subscriber-leases',
-        'libs/core/client/src/invalid-input',
-        'libs/core/client/src/operations/operations',
-        'libs/core/client/src/watches',
-        'libs/extensions/agent/src/contract/driver-contract',
-        'libs/modules/failover/src/decision/readiness',
-        'libs/modules/failover/src/decision/rival',
-        'libs/modules/failover/src/failover',
-        'libs/modules/failover/src/group/maintenance',
-        'libs/modules/failover/src/replication/history',
-        'libs/modules/failover/src/replication/lone-primary',
-        'libs/modules/failover/src/replication/loss-floor',
-        'libs/modules/failover/src/replication/outages',
-        'libs/modules/failover/src/replication/progress',
-        'libs/modules/failover/src/replication/replication',
-        'libs/modules/failover/src/replication/stops',
-        'libs/modules/failover/src/replication/two-primaries-storm',
-        'libs/modules/failover/src/znodes',
-        'libs/modules/live-config/src/controller/controller',
-        'libs/modules/live-config/src/releases-model',
-        'libs/modules/live-config/src/rollout/requests/verdict',
-        'libs/modules/live-config/src/rollout/routes/route-rule',
-        'libs/modules/live-config/src/store/keys/edits-model',
-        'libs/modules/live-config/src/subscription/config-subscription',
-        'libs/modules/live-config/src/values/formats/parse',
-        'libs/modules/live-config/src/znodes',
-        'libs/modules/recipes/src/commands/commands',
-        'libs/modules/recipes/src/commands/rolling-restart',
-        'libs/modules/recipes/src/queues/queues-model',
-        'libs/modules/recipes/src/recipes-faults',
-        'libs/modules/recipes/src/recipes-model',
-        'libs/modules/recipes/src/tree-cache/tree-cache-storm',
-        'libs/modules/registry/src/registration/registration-storm',
-        'libs/modules/registry/src/registry',
-        'libs/modules/registry/src/znodes',
-        'libs/modules/sharding/src/encoding/assignment-parts',
-        'libs/modules/sharding/src/plan/plan-properties',
-        'libs/modules/sharding/src/protocol/group-model',
-        'libs/modules/sharding/src/schedule/next-transitions',
-        'libs/modules/sharding/src/sharding',
-        'libs/modules/sharding/src/znodes',
-        'libs/services/nest/src/clients/like-nest',
-        'libs/services/nest/src/failover/active-client',
-        'libs/services/nest/src/lifecycle/serving',
-        'libs/services/nest/src/lifecycle/track-grpc',
-        'libs/services/run/src/upstreams/upstreams',
-      ],
-    },
+    ci: ALL,
   },
   {
     name: 'contract',
     tier: 'virtual',
     isQuiet: true,
     place: 'macos',
-    ci: {
-      except: [
-        'api/api',
-        'cli/cli',
-        'config/config',
-        'config/subscribers',
-        'consul/consul',
-        'drains/drains',
-        'interfaces/interfaces',
-        'nest/life-cycle',
-        'nest/nest',
-        'registry/fleets',
-        'registry/registry',
-        'run/run',
-        'sdk/sdk',
-        'test-cluster',
-      ],
-    },
+    ci: ALL,
   },
   {
     name: 'tidy',
@@ -141,7 +71,7 @@ const suites = [
     place: 'offline',
     variables: { CORRAL_SIMULATION_SEEDS: 600 },
     ciVariables: { CORRAL_SIMULATION_SEEDS: 100, CORRAL_SIMULATION_SCHEDULES: 25 },
-    ci: { except: ['member-mutants', 'replica-mutants'] },
+    ci: ALL,
   },
   {
     name: 'fleet',
@@ -149,8 +79,8 @@ const suites = [
     timeoutS: 600,
     place: 'offline',
     variables: { CORRAL_FLEET_SEEDS: 300 },
-    ciVariables: { CORRAL_FLEET_SEEDS: 2 },
-    ci: { except: ['known-limits', 'second-half', 'simulation'] },
+    ciVariables: { CORRAL_FLEET_SEEDS: 20 },
+    ci: ALL,
   },
   {
     name: 'real-disk',
@@ -223,14 +153,16 @@ const suites = [
     place: 'online',
     ci: ['ensemble/uncommitted-tail'],
   },
-  ...['20.19', '26'].map((version) => ({
+  ...['20.19', IMAGE_NODE].map((version) => ({
     name: `node-${version}`,
     tier: 'system',
     // The smoke tests and the comparison of the wrappers run on the oldest Node.js that Corral supports, and on that of the image.
     // `.ci/run` installs the versions that are named here.
-    command: `PATH=/opt/corral-node-${version}/bin:$PATH; node --version | grep -F v${version}. && npm run -s jest -- test/virtual/quick/ test/system/e2e/wrappers/ "$@"`,
+    command: `PATH=/opt/corral-node-${version}/bin:$PATH; node --version | grep -F v${version}. && npm run -s jest -- $SPECS "$@"`,
     place: 'offline',
-    ci: NONE,
+    variables: { SPECS: 'test/virtual/quick/ test/system/e2e/wrappers/' },
+    ciVariables: { SPECS: 'test/virtual/quick/' },
+    ci: version === IMAGE_NODE ? ALL : NONE,
   })),
   {
     name: 'mission',
@@ -243,7 +175,7 @@ const suites = [
     name: 'manual',
     tier: 'ecosystem',
     place: 'offline',
-    ci: NONE,
+    ci: ['console/console'],
   },
   {
     name: 'databases',

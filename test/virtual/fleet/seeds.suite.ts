@@ -3,7 +3,7 @@ import { LimitCounts } from './limit-counts.js';
 import { runSeed } from './run-seed.js';
 import { storyOf } from './story.js';
 
-/** How many seeds the suite runs, from 1 on. */
+/** How many seeds the suite runs, from 1 on. Any twenty have every workload. */
 const SEED_COUNT = Number(process.env['CORRAL_FLEET_SEEDS'] ?? 20);
 
 /** These seeds reach rare situations that the first ones do not, such as a stop before a subscriber's first event. */
@@ -19,8 +19,7 @@ const DNS_SEED = 96;
 export function itKeepsThePromises(half: 'first' | 'second'): void {
   const firstSeeds = Array.from({ length: SEED_COUNT }, (_, index) => index + 1);
   const seeds = [...new Set([...firstSeeds, ...NEST_SEEDS, DNS_SEED, ...RARE_SEEDS])];
-  // CI runs only the first half, so the count of seeds must limit its cost.
-  const middle = Math.min(Math.floor(seeds.length / 2), SEED_COUNT);
+  const middle = Math.floor(seeds.length / 2);
   const limits = new LimitCounts();
   afterAll(() => void process.stdout.write(`${limits.summary()}\n`));
   it.each(half === 'first' ? seeds.slice(0, middle) : seeds.slice(middle))('holds under the seed %d', async (seed) => {

@@ -37,8 +37,8 @@ describe('the tiers', () => {
     expect(whole).toEqual(expect.arrayContaining(['quick', 'mission']));
   });
 
-  it('let a new spec of the virtual tier run in CI, unless the table names it', () => {
-    expect(suites.filter(({ ci, tier }) => tier === 'virtual' && Array.isArray(ci))).toEqual([]);
+  it('let CI run every spec of the virtual tier', () => {
+    expect(suites.filter(({ ci, tier }) => tier === 'virtual' && ci !== 'all')).toEqual([]);
   });
 
   it('name only existing specs', () => {

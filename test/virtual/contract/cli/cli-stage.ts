@@ -264,7 +264,7 @@ export class CliStage {
   }
 }
 
-/** A stage for all tests of a spec file. */
+/** A stage for all tests of a spec file. What tests leave behind makes each virtual second cost more, which `testsPerCluster` bounds. */
 export function useCliStage({ testsPerCluster }: { readonly testsPerCluster?: number } = {}): CliStage {
   const stage = new CliStage(testsPerCluster);
   beforeAll(() => stage.open());

@@ -5,7 +5,7 @@ import { callersSuite } from './callers.suite.js';
 import { aliasSuite, evacuateSuite, evacuationRecordsSuite } from './evacuate.suite.js';
 import { readinessSuite } from './readiness.suite.js';
 
-const stage = useCliStage();
+const stage = useCliStage({ testsPerCluster: 6 });
 
 // The callers of a platform that has just started or stopped may be reconnecting, so drains take their fixed time then.
 beforeEach(() => stage.pass(6000));
