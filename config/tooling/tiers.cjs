@@ -96,7 +96,11 @@ const suites = [
     tier: 'system',
     timeoutS: 300,
     place: 'disk',
-    ciVariables: { CORRAL_APPLICATIONS: 'quick' },
+    // CI leaves out the fixtures of 0.5.0, because those of 0.6.0 have each kind of its data.
+    ciVariables: {
+      CORRAL_APPLICATIONS: 'quick',
+      CORRAL_RELEASES: '4de507f,d3729813,14f5a8b7,263d0b71,d1a46699,c9dccdce,0688b862c,479caee1d',
+    },
     ci: { except: ['stored/builds'] },
   },
   {

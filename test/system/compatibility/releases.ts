@@ -24,7 +24,7 @@ export const isSince = (release: Release, first: Release): boolean =>
 /** The flag that names the members. The first releases know only `--connect`, and 0.7.0 knows only `--server`. */
 export const serverFlagOf = (release: Release): string => (isSince(release, '263d0b71') ? '--server' : '--connect');
 
-/** The releases that the tests build: all, or those that `CORRAL_RELEASES` lists, separated by commas. `latest` names the last one. */
+/** The releases whose data the tests open: all, or those that `CORRAL_RELEASES` lists, separated by commas. `latest` names the last one. */
 export function selectedReleases(): readonly Release[] {
   return (
     process.env['CORRAL_RELEASES']?.split(',').map((name) => {

@@ -1,7 +1,7 @@
 /** Today's build opens the fixtures of every release. `npm run generate -- fixtures` runs this spec to write them. */
 import { afterAll, describe } from '@jest/globals';
 import { describeWith } from '../../../harness/requirements.js';
-import { RELEASES, selectedReleases } from '../releases.js';
+import { selectedReleases } from '../releases.js';
 import { fromFixtures, intoFixtures, needsFaketime, removeFaketimeFiles } from './origin.js';
 import { storedDataSuite } from './stored-data.suite.js';
 
@@ -10,6 +10,6 @@ if (process.env['CORRAL_WRITE_FIXTURES'] === '1') {
 } else {
   describeWith('the fixtures of', [needsFaketime], () => {
     afterAll(removeFaketimeFiles);
-    describe.each(RELEASES)('release %s', (release) => storedDataSuite(fromFixtures(release)));
+    describe.each(selectedReleases())('release %s', (release) => storedDataSuite(fromFixtures(release)));
   });
 }

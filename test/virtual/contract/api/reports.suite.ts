@@ -44,7 +44,7 @@ describe('fields that a platform does not know', () => {
       { key: 'cart', kind: 'subscription', request, report: { revision: '1.0', mood: 'fine' } },
       { key: 'stock', kind: 'service', request: { service: 'shop-stock' }, caller: 'id=k3x9', report: { luck: 1 } },
     ];
-    const exchange = async (sequence: number, parts: readonly object[]) =>
+    const exchange = async (sequence: number, parts: readonly object[]): Promise<unknown> =>
       (await send('POST', '/v1/link', { process: '5f0c3e9a7b1d4c28', sequence, isUrgent: true, follows: parts })).body;
     const ignored = [
       { key: 'cart', fields: ['mood'] },
@@ -63,7 +63,7 @@ describe('fields that a platform does not know', () => {
       200,
       'drain.queued',
     ]);
-    expect((await send('GET', INSTANCES)).body.instances.map((each: { drain: object }) => each.drain)).toEqual([busy]);
+    expect((await send('GET', INSTANCES)).body.instances).toEqual([expect.objectContaining({ drain: busy })]);
     expect((await send('POST', INSTANCES, { ...INSTANCE, id: 'b', chek: { kind: 'tcp' } })).status).toBe(400);
   });
 
