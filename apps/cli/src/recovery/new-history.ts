@@ -1,5 +1,14 @@
 import { releaseCounterPaths, withLastRelease } from '@corral/live-config/internal';
-import { ELECTIONS_UNSEEN_MAX, EPOCH_MAX, epochOf, formatZxid, type Zxid, zxidOf } from '@corral/primitives';
+import {
+  ELECTIONS_UNSEEN_MAX,
+  EPOCH_MAX,
+  epochAt,
+  epochOf,
+  EPOCHS_RESERVED,
+  formatZxid,
+  type Zxid,
+  zxidOf,
+} from '@corral/primitives';
 import type { BackupTree, NewHistory, ZnodeRewrite } from '@corral/storage';
 import { CommandFailedError, UsageError } from '../command.js';
 import { DECISIONS, undoneLines } from './decisions.js';
@@ -35,12 +44,6 @@ export function newHistoryLines(epoch: number): string[] {
   ];
 }
 
-/** The clock supplies an epoch every 15 minutes from 2026 on, which lasts until 2082. */
-const CLOCK_START_MS = Date.UTC(2026, 0, 1);
-const CLOCK_STEP_MS = 15 * 60_000;
-/** Epochs that remain for elections. */
-const EPOCHS_RESERVED = 100_000;
-
 /**
  * The epoch in which an ensemble continues after it has lost its newest history. Fencing tokens are zxids, so it has to exceed every epoch
  * of that history, which cannot be looked up. The margin covers a recent backup. The clock covers an old one, and earlier restores that
@@ -48,11 +51,11 @@ const EPOCHS_RESERVED = 100_000;
  * @throws CommandFailedError if too few epochs would remain
  */
 export function nextEpoch(knownEpoch: number, nowMs: number): number {
-  const byClock = Math.floor((nowMs - CLOCK_START_MS) / CLOCK_STEP_MS);
-  const epoch = Math.max(knownEpoch + ELECTIONS_UNSEEN_MAX, byClock);
+  const byClock = epochAt(nowMs);
+  const epoch = Math.max(knownEpoch, byClock) + ELECTIONS_UNSEEN_MAX;
   if (epoch <= EPOCH_MAX - EPOCHS_RESERVED) return epoch;
   const cause =
-    epoch === byClock
+    byClock > knownEpoch
       ? `the clock says ${new Date(nowMs).toISOString()}; correct it`
       : `the highest known epoch is ${knownEpoch}; check --after and the restored-epoch file of the backup`;
   throw new CommandFailedError(`epoch ${epoch} is too close to the limit of ${EPOCH_MAX}: ${cause}`);

@@ -284,6 +284,7 @@ function memberOptionsOf(config: CoordinatorConfig): MemberOptions {
     enforceQuota: config.quotasEnforced,
     host: { name: hostNameIn(process.env, hostname), addresses: reachableAddresses(networkInterfaces) },
     skipAcl: config.aclChecksSkipped,
+    skipsUnseenHistory: true,
     containerCheckIntervalMs: config.containerCheckIntervalMs,
     containerDeletesPerMinuteMax: config.containersDeletedPerMinuteMax,
     outstandingRequestsMax: config.outstandingRequestsMax,

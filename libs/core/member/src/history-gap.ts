@@ -1,4 +1,5 @@
-import { counterOf, epochOf, formatZxid, type Zxid } from '@corral/primitives';
+import { formatZxid, type LastTransaction, type Zxid } from '@corral/primitives';
+import { isNextTransaction, readTransaction, RecordReader } from '@corral/wire';
 import type { TransactionLog } from '@corral/zab';
 
 /** Transactions between the tree and the log are missing, so a start would lose writes. */
@@ -19,13 +20,22 @@ export class HistoryGapError extends Error {
 }
 
 /**
- * The first transaction after the tree must have the next zxid, or begin a later epoch.
+ * The first transaction after the tree must have the next zxid, begin a later epoch, or record a skip.
  * @throws HistoryGapError when it does not.
  */
 export function checkHistory(appliedZxid: Zxid, log: TransactionLog): void {
-  for (const { zxid } of log.read(appliedZxid)) {
-    const startsEpoch = counterOf(zxid) === 1 && epochOf(zxid) > epochOf(appliedZxid);
-    if (zxid !== appliedZxid + 1 && !startsEpoch) throw new HistoryGapError(appliedZxid, zxid);
+  for (const entry of log.read(appliedZxid)) {
+    if (!isNextTransaction(appliedZxid, entry)) throw new HistoryGapError(appliedZxid, entry.zxid);
     return;
   }
+}
+
+/** Returns the newest transaction of the tree and the log. */
+export function findLastTransaction(appliedZxid: Zxid, log: TransactionLog): LastTransaction {
+  const zxid = Math.max(appliedZxid, log.lastZxid) as Zxid;
+  for (const { bytes } of log.read(Math.max(0, zxid - 1) as Zxid)) {
+    const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    return { zxid, timeMs: readTransaction(new RecordReader().reset(buffer, 0, buffer.length)).header.timeMs };
+  }
+  return { zxid, timeMs: undefined };
 }

@@ -12,6 +12,8 @@ export interface MemberOptions {
   readonly ttlEnabled: boolean;
   readonly enforceQuota: boolean;
   readonly skipAcl: boolean;
+  /** Whether a start continues above every zxid that the wall clock allows a lost history to have used. Otherwise zxids begin at 1. */
+  readonly skipsUnseenHistory?: boolean;
   /** The credentials of the superuser, as `user:base64(sha1(user:password))`. */
   readonly superDigest: string | undefined;
   readonly authentication: AuthenticationOptions;

@@ -6,6 +6,7 @@ export { RecordWriter } from './record-writer.js';
 
 export * from './client/index.js';
 export { TRANSACTION_DIGEST_VERSION } from './transaction/digest.js';
+export { isNextTransaction, writeSkip } from './transaction/skip.js';
 export { readTransaction, writeTransaction } from './transaction/transaction.js';
 
 export * from './election/hello.js';

@@ -19,6 +19,11 @@ export interface ReplicaOptions {
   readonly lostData?: LostData | undefined;
   /** True if the ensemble is known to have had data, so that members without any never found a new one. */
   readonly isFounded?: boolean | undefined;
+  /**
+   * The highest epoch of a history that all members may have lost. If this member leads before it has been in any new epoch, it begins above
+   * that. Once it has followed a leader, the ensemble has vouched for its history.
+   */
+  readonly unseenEpochMax?: number | undefined;
   /** The last counter of an epoch, after which there is a new election. `COUNTER_MAX` by default. */
   readonly counterMax?: number | undefined;
 }

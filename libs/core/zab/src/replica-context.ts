@@ -51,7 +51,7 @@ export class ReplicaContext {
     const initial = { version: configVersionOf(config), quorums, observers, text: config };
     this.configuration = new ActiveConfiguration(initial, configurations, this.outbox);
     this.log = new ReplicaLog(log, this.outbox, this.configuration);
-    this.epochs = new ReplicaEpochs(epochs, this.outbox);
+    this.epochs = new ReplicaEpochs(epochs, this.outbox, options.unseenEpochMax);
     this.election = new ElectionState(new Abstention(options, this.configuration, this.epochs));
   }
 

@@ -11,8 +11,11 @@ export class ReplicaEpochs {
   #currentStored: number;
   /** The newest one that another participant is known to have accepted. */
   #acceptedElsewhere = 0;
+  /** The highest one that a lost history may have had. It is 0 once this member has synchronized with a leader. */
+  #unseen: number;
 
-  constructor(stored: Epochs, outbox: Outbox) {
+  constructor(stored: Epochs, outbox: Outbox, unseenEpochMax = 0) {
+    this.#unseen = unseenEpochMax;
     this.#outbox = outbox;
     this.#accepted = Math.max(stored.acceptedEpoch, stored.currentEpoch);
     this.#current = stored.currentEpoch;
@@ -28,9 +31,9 @@ export class ReplicaEpochs {
     return this.#current;
   }
 
-  /** The newest epoch that any participant is known to have accepted. The next epoch is above it. */
+  /** The newest epoch that any participant may have accepted, as far as this one knows. The next epoch is above it. */
   get highestAccepted(): number {
-    return Math.max(this.#accepted, this.#acceptedElsewhere);
+    return Math.max(this.#accepted, this.#acceptedElsewhere, this.#unseen);
   }
 
   /** Another participant has accepted this epoch, which is above all known ones. */
@@ -47,6 +50,7 @@ export class ReplicaEpochs {
   /** This member has synchronized with the leader of `epoch`. */
   makeCurrent(epoch: number): void {
     assert(epoch === this.#accepted, 'the current epoch was accepted first');
+    this.#unseen = 0;
     if (epoch === this.#current) return;
     assert(epoch > this.#current, 'the current epoch only goes up');
     this.#current = epoch;

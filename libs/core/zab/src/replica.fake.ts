@@ -30,7 +30,10 @@ export function storedLog(logged: readonly Zxid[], applied = 0 as Zxid, start = 
 }
 
 export interface TestReplicaOptions extends Partial<
-  Pick<ReplicaOptions, 'config' | 'configurations' | 'counterMax' | 'isFounded' | 'lostData' | 'quorums'>
+  Pick<
+    ReplicaOptions,
+    'config' | 'configurations' | 'counterMax' | 'isFounded' | 'lostData' | 'quorums' | 'unseenEpochMax'
+  >
 > {
   readonly initLimit?: number;
   readonly votesWithoutData?: boolean;

@@ -1,9 +1,9 @@
-import type { Logger, ServerId } from '@corral/primitives';
+import { highestUnseenEpoch, type Logger, type ServerId } from '@corral/primitives';
 import { type Notification, type QuorumMessage, Replica, type ReplicaState } from '@corral/zab';
 import { SessionTracker, type Tree } from '@corral/znode';
 import { ClientConnections } from '../connections/client-connections.js';
 import type { Connection } from '../connections/connection.js';
-import { checkHistory } from '../history-gap.js';
+import { checkHistory, findLastTransaction } from '../history-gap.js';
 import type { ClientChannel, ClientHandler } from '../ports.js';
 import { EnsembleMembers } from '../reconfiguration/ensemble-members.js';
 import { WatchEvents } from '../requests/watch-events.js';
@@ -129,8 +129,13 @@ export class EnsembleMember {
       () => storage.log,
       () => this.#tree.appliedZxid,
     );
+    const unseenEpochMax =
+      this.#options.skipsUnseenHistory === true
+        ? highestUnseenEpoch(findLastTransaction(this.#tree.appliedZxid, storage.log), clock.wallClockMs())
+        : undefined;
+    const options = { ...this.#options.replica, configurations: this.#members.source, unseenEpochMax };
     return new ReplicaDriver({
-      replica: new Replica({ ...this.#options.replica, configurations: this.#members.source }, history, storage),
+      replica: new Replica(options, history, storage),
       limits: this.#options.limits ?? DEFAULT_ENSEMBLE_LIMITS,
       storage,
       network,

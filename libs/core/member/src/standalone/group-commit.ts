@@ -1,7 +1,7 @@
 import { assert, type SessionId, type Zxid } from '@corral/primitives';
 import type { Change } from '@corral/model';
 import type { TransactionLog } from '@corral/zab';
-import { RecordWriter, writeTransaction } from '@corral/wire';
+import { RecordWriter, writeSkip, writeTransaction } from '@corral/wire';
 import type { ChangeResult, OutstandingChanges, Tree } from '@corral/znode';
 import type { PendingRequest, ProposalQueue } from '../requests/pending-request.js';
 import type { Connection } from '../connections/connection.js';
@@ -56,6 +56,8 @@ export class GroupCommit implements ProposalQueue {
   #isStartDeferred = false;
   #failure: Error | undefined;
   #lastZxid: Zxid;
+  /** The last transaction before a skip that is not logged yet. */
+  #skippedFrom: Zxid | undefined;
   #onIdle: (() => void) | undefined;
 
   constructor(ports: GroupCommitPorts, lastZxid: Zxid) {
@@ -85,8 +87,24 @@ export class GroupCommit implements ProposalQueue {
     return (this.#lastZxid + 1) as Zxid;
   }
 
+  /** Continues after this zxid. The skip is logged with the next transaction, so that a server whose disk is full still starts. */
+  skipThrough(zxid: Zxid): void {
+    if (zxid <= this.#lastZxid) return;
+    this.#skippedFrom ??= this.#lastZxid;
+    this.#lastZxid = zxid;
+  }
+
+  #logSkip(from: Zxid, timeMs: number): void {
+    const scratch = this.#scratch;
+    scratch.clear();
+    writeSkip(scratch, from, this.#lastZxid, timeMs);
+    this.#ports.log.append(this.#lastZxid, scratch.buffer.subarray(0, scratch.length));
+    this.#skippedFrom = undefined;
+  }
+
   propose(pending: PendingRequest, sessionId: SessionId, timeMs: number, change: Change): void {
     assert(this.#failure === undefined, 'nothing is proposed after the log has failed');
+    if (this.#skippedFrom !== undefined) this.#logSkip(this.#skippedFrom, timeMs);
     const zxid = this.nextZxid;
     this.#lastZxid = zxid;
     const header = { sessionId, cxid: pending.xid, zxid, timeMs };

@@ -1,4 +1,4 @@
-import { formatZxid } from '@corral/primitives';
+import { formatZxid, highestUnseenZxid } from '@corral/primitives';
 import { JuteAclCodec, readTransaction, RecordReader } from '@corral/wire';
 import { OutstandingChanges, PrepareContext, SessionTracker, Tree } from '@corral/znode';
 import { ClientRequests } from '../requests/client-requests.js';
@@ -7,7 +7,7 @@ import type { Connection } from '../connections/connection.js';
 import type { PendingRequest } from '../requests/pending-request.js';
 import { WriteDecider } from '../requests/write-decider.js';
 import { GroupCommit } from './group-commit.js';
-import { checkHistory } from '../history-gap.js';
+import { checkHistory, findLastTransaction } from '../history-gap.js';
 import type { MemberOptions } from '../options.js';
 import type { ClientChannel, ClientHandler, MemberPorts } from '../ports.js';
 import { ContainerManager } from '../requests/container-manager.js';
@@ -65,6 +65,10 @@ export class StandaloneMember {
     this.#replay();
     const tracker = new SessionTracker(ports.clock.monotonicMs());
     this.#commit = this.#newGroupCommit();
+    if (options.skipsUnseenHistory === true) {
+      const last = findLastTransaction(this.#tree.appliedZxid, ports.log);
+      this.#commit.skipThrough(highestUnseenZxid(last, ports.clock.wallClockMs()));
+    }
     this.#decider = new WriteDecider(new PrepareContext(this.#tree, this.#outstanding, options), this.#commit);
     this.#sessions = new GlobalSessions({
       ...ports,

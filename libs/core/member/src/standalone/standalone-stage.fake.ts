@@ -42,7 +42,6 @@ export interface ManualLog extends TransactionLog {
 
 /** A member with fakes all around it: time, the end of a turn, and the disk move by hand only. */
 export class StandaloneStage {
-  readonly clock = new ManualClock();
   readonly log: ManualLog;
   readonly member: StandaloneMember;
   readonly logLines: string[] = [];
@@ -51,7 +50,13 @@ export class StandaloneStage {
   #deferred: (() => void)[] = [];
   #nextPort = 40_001;
 
-  constructor(log: ManualLog, store: TreeStore, options: Partial<MemberOptions> = {}, auditsReads = false) {
+  constructor(
+    log: ManualLog,
+    store: TreeStore,
+    options: Partial<MemberOptions> = {},
+    auditsReads = false,
+    readonly clock = new ManualClock(),
+  ) {
     this.log = log;
     const logger: Logger = (level, message) => this.logLines.push(`${level}: ${message}`);
     this.member = new StandaloneMember(

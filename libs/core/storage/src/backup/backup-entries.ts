@@ -1,4 +1,5 @@
-import { counterOf, epochOf, formatZxid, type Zxid } from '@corral/primitives';
+import { formatZxid, type Zxid } from '@corral/primitives';
+import { isNextTransaction } from '@corral/wire';
 import { timeOfPayload } from '../log/entry-format.js';
 import { SegmentReader } from '../log/segment-reader.js';
 import { type Segment, segmentIndexOf } from '../log/segments.js';
@@ -20,7 +21,7 @@ export function* backupEntries(logs: readonly Segment[], after: Zxid): Iterable<
   for (const log of logs.slice(segmentIndexOf(logs, (after + 1) as Zxid))) {
     for (const entry of entriesOf(log)) {
       if (entry.zxid <= last) continue;
-      if (!follows(entry.zxid, last)) {
+      if (!isNextTransaction(last, entry)) {
         throw new BackupIncompleteError(
           `${log.path} goes on with ${formatZxid(entry.zxid)}, and the transactions since ${formatZxid(last)} are missing: add the log file that has them`,
         );
@@ -29,11 +30,6 @@ export function* backupEntries(logs: readonly Segment[], after: Zxid): Iterable<
       yield entry;
     }
   }
-}
-
-/** Within an epoch there are no gaps, and each epoch begins with 1. */
-function follows(next: Zxid, last: Zxid): boolean {
-  return next === last + 1 || (epochOf(next) > epochOf(last) && counterOf(next) === 1);
 }
 
 /** All transactions of one file. @throws BackupDamagedError */

@@ -47,6 +47,13 @@ describe('a leader before broadcast', () => {
     expect(member.sentMessages()).toMatchObject([{ kind: 'leader-info', epochZxid: zxid(7, 0) }]);
   });
 
+  it('begins above the epochs that a lost history may have had', () => {
+    const member = newLeader(storedLog([]), undefined, { unseenEpochMax: 35_000 });
+    member.replica.learnerConnected(link(2));
+    member.replica.receive(link(2), learnerInfo(2, 0));
+    expect(member.take('store-epochs')).toMatchObject([{ acceptedEpoch: 35_001 }]);
+  });
+
   it('steps down if a follower has a newer log', () => {
     const member = newLeader(storedLog([zxid(1, 4)]), { acceptedEpoch: 1, currentEpoch: 1 });
     member.replica.learnerConnected(link(2));

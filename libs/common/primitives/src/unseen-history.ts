@@ -1,0 +1,50 @@
+/**
+ * Fencing tokens are zxids, so a server must never continue below a history that it has lost: that of the time after a snapshot of its disk,
+ * or that of the cluster which it replaces. It cannot tell either from an ordinary start, but it knows how much time has passed, and
+ * a lost history cannot have advanced faster than these functions assume. So every start skips what might have been used.
+ */
+import { counterOf, EPOCH_MAX, epochOf, type Zxid, zxidOf } from './zxid.js';
+
+/** The clock supplies an epoch every 15 minutes from 2026 on, which lasts until 2082. */
+const CLOCK_START_MS = Date.UTC(2026, 0, 1);
+const MS_PER_EPOCH = 15 * 60_000;
+/** No server commits a million transactions a second. */
+const TRANSACTIONS_PER_MS_MAX = 1000;
+/** Restores put a history ahead of the clock. A start skips no further ahead, so that a clock that jumps back and forth cannot use up the epochs. */
+const EPOCHS_AHEAD_MAX = 10_000;
+
+/** These epochs remain for elections. */
+export const EPOCHS_RESERVED = 100_000;
+
+/** The last transaction that a server has. */
+export interface LastTransaction {
+  readonly zxid: Zxid;
+  /** It is absent if there is no transaction, or if the log no longer has it. */
+  readonly timeMs: number | undefined;
+}
+
+/** The epoch of the clock. It is negative if the clock was never set. */
+export const epochAt = (nowMs: number): number => Math.floor((nowMs - CLOCK_START_MS) / MS_PER_EPOCH);
+
+/** A clock beyond 2082 is wrong, and so says nothing. */
+const isUsable = (nowMs: number): boolean =>
+  nowMs >= CLOCK_START_MS && epochAt(nowMs) + EPOCHS_AHEAD_MAX <= EPOCH_MAX - EPOCHS_RESERVED;
+
+/** Returns the highest zxid that a server without an ensemble can have given out since its last known transaction. */
+export function highestUnseenZxid({ timeMs, zxid }: LastTransaction, nowMs: number): Zxid {
+  if (!isUsable(nowMs)) return zxid;
+  const byClock = Math.floor(((nowMs - CLOCK_START_MS) / MS_PER_EPOCH) * zxidOf(1, 0));
+  const reach = timeMs === undefined ? byClock : zxid + Math.floor(nowMs - timeMs) * TRANSACTIONS_PER_MS_MAX;
+  const highest = Math.min(reach, zxidOf(epochAt(nowMs) + EPOCHS_AHEAD_MAX, 0)) as Zxid;
+  if (highest <= zxid) return zxid;
+  // The counter 0 stands for the beginning of an epoch, and never for a transaction.
+  return counterOf(highest) === 0 ? ((highest + 1) as Zxid) : highest;
+}
+
+/** Returns the highest epoch that an ensemble can have reached since then, if it has held at most one election in 15 minutes. */
+export function highestUnseenEpoch({ timeMs, zxid }: LastTransaction, nowMs: number): number {
+  if (!isUsable(nowMs)) return 0;
+  // A member whose data has no time, as after a snapshot from its leader, belongs to an ensemble that knows better.
+  if (timeMs === undefined) return zxid === 0 ? epochAt(nowMs) : 0;
+  return Math.min(epochOf(zxid) + Math.floor((nowMs - timeMs) / MS_PER_EPOCH), epochAt(nowMs) + EPOCHS_AHEAD_MAX);
+}
