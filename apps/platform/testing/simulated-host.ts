@@ -15,7 +15,11 @@ const httpProbe = networkProbes.http;
 export type DnsResponder = (query: Buffer) => Promise<Buffer | undefined>;
 
 /** The machine of a simulated platform. It reaches nothing outside the simulation. */
-export function simulatedHost(host: TestHost, network: MemoryNetwork): Host {
+export function simulatedHost(
+  host: TestHost,
+  network: MemoryNetwork,
+  membersWallClockMs = host.clock.wallClockMs,
+): Host {
   const connect = (url: URL): Duplex => network.connect(host, endpointOf(url));
   const fetch = fetchOver(connect);
   const tcp: Probe = async (target) => {
@@ -31,7 +35,12 @@ export function simulatedHost(host: TestHost, network: MemoryNetwork): Host {
     clock: host.clock,
     ensemble: { transport: host.transport, random: host.random },
     probes: { http, tcp },
-    askMember: () => Promise.resolve({ kind: 'silent', reason: 'simulated members have no four-letter words' }),
+    askMember: (_host, _port, word) =>
+      Promise.resolve(
+        word === 'time'
+          ? { kind: 'answer', text: `${Math.floor(membersWallClockMs())}\n` }
+          : { kind: 'silent', reason: 'simulated members have no four-letter words' },
+      ),
     fetch,
     connect,
     collectMetrics: () => undefined,

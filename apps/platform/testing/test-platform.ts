@@ -23,6 +23,7 @@ export interface TestPlatformOptions extends TestHostOptions {
 /** The hosts, the network and the virtual time that `TestCluster` provides to a platform. */
 interface PlatformSurroundings {
   readonly network: MemoryNetwork;
+  readonly ensemble: { readonly timers: { readonly serverClock: { wallClockMs(): number } } };
   host(options: TestHostOptions): TestHost;
   crash(host: TestHost): void;
   cutOff(host: TestHost, from?: 'ensemble' | 'everything'): void;
@@ -136,7 +137,8 @@ export class TestPlatform {
       ...config,
     };
     const listeners = simulatedListeners(host, network, { address, port: GRPC_PORT }, (dns) => (this.#dns = dns));
-    return startPlatformOn(simulatedHost(host, network), listeners, settings, this.#openLog(host, settings.logLevel));
+    const machine = simulatedHost(host, network, () => this.#cluster.ensemble.timers.serverClock.wallClockMs());
+    return startPlatformOn(machine, listeners, settings, this.#openLog(host, settings.logLevel));
   }
 
   #openLog(host: TestHost, level: string): Logger {

@@ -52,7 +52,7 @@ function connectTo(
   const { connect = DEFAULT_CONNECT, sessionTimeoutMs, tracing } = config;
   const logger = libraryLogger(log, 'ensemble');
   const secure = ensembleTls(config, logger);
-  return Ensemble.open({
+  const options = {
     connect,
     sessionTimeoutMs,
     staleReads: true,
@@ -65,7 +65,8 @@ function connectTo(
     ...host.ensemble,
     transport: new YieldingTransport(host.ensemble?.transport ?? socketTransport(secure), start, host.clock),
     ...secure,
-  });
+  };
+  return Ensemble.open(options, host.askMember);
 }
 
 /** The ensemble's transport reads the backlog, which asks the load, which waits for the ensemble. So the backlog gets the load later. */

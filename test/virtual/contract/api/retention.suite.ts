@@ -79,6 +79,19 @@ describe('a cluster without an operator', () => {
     expect(again.release).toBeGreaterThan(2);
   });
 
+  it('deletes nothing by the clocks of platforms that the members do not confirm', async () => {
+    const { client } = two.stage;
+    await release('shop');
+    await send('DELETE', application('shop'));
+    await two.stage.wait(client.create('/corral/jobs/yearly', '1', { createParents: true }));
+    for (const { host } of two.platforms) host.wallClockOffsetMs += 500 * DAY_MS;
+    await two.stage.sleep(2 * ROUND_MS);
+    for (const { host } of two.platforms) host.wallClockOffsetMs -= 500 * DAY_MS;
+    expect(await paths('/corral/jobs')).toContain('/corral/jobs/yearly');
+    await send('POST', `${application('shop')}/releases/1/rollback`, {});
+    expect((await two.apis[0].get(`${application('shop')}/effective`)).body.values).toEqual({ a: 1 });
+  });
+
   it('can bring a removed application back for 30 days', async () => {
     await release('shop');
     await passDays(100);

@@ -1,7 +1,9 @@
 import { Client, type ClientOptions, type ConnectionState, isConnected } from '@corral/client';
+import { sendFourLetterWord } from '@corral/net';
 import { Listeners, type Logger } from '@corral/primitives';
 import { type HostClock, onAbort } from '@corral/timing';
 import { setMaxListeners } from 'node:events';
+import { ClockWitness } from './clock-witness.js';
 
 /** Where clients look for an ensemble that runs on the same machine. */
 export const DEFAULT_CONNECT = '127.0.0.1:2181';
@@ -22,14 +24,22 @@ export class Ensemble {
   readonly clock: HostClock;
   /** The options with which the client connects. */
   readonly options: ClientOptions;
+  /** Whether the members confirm this host's wall clock. Ask before deleting anything because of its age. */
+  readonly isClockConfirmed: () => Promise<boolean>;
   readonly #listeners = new Listeners();
   readonly #answers: SharedDeadlines;
   #changedAtMs: number;
 
-  constructor(client: Client, log: Logger, options: ClientOptions = { connect: DEFAULT_CONNECT }) {
+  constructor(
+    client: Client,
+    log: Logger,
+    options: ClientOptions = { connect: DEFAULT_CONNECT },
+    askMember = sendFourLetterWord,
+  ) {
     this.client = client;
     this.clock = client.lifetime.host.clock;
     this.options = options;
+    this.isClockConfirmed = new ClockWitness(client, options, askMember, log).isConfirmed;
     this.#answers = new SharedDeadlines(this.clock, ANSWER_MS_MAX, () => timeoutError(this.isConnected));
     this.#changedAtMs = this.clock.nowMs();
     let wasConnected = isConnected(client.state);
@@ -43,8 +53,8 @@ export class Ensemble {
   }
 
   /** Starts to connect and returns at once. The client keeps trying until the ensemble is reachable. */
-  static open(options: ClientOptions & { readonly logger: Logger }): Ensemble {
-    return new Ensemble(new Client(options).start(), options.logger, options);
+  static open(options: ClientOptions & { readonly logger: Logger }, askMember: typeof sendFourLetterWord): Ensemble {
+    return new Ensemble(new Client(options).start(), options.logger, options, askMember);
   }
 
   get state(): ConnectionState {

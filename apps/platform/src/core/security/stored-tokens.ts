@@ -104,10 +104,11 @@ export class StoredTokens {
       await client.sync('/', { signal });
       const znode = await client.getOrUndefined(TOKENS_PATH, { signal });
       const nowMs = this.#ensemble.clock.wallClockMs();
-      const tokens = change(validAfter(nowMs - EXPIRED_RETAINED_MS, tokensIn(znode)));
+      const tokens = change(tokensIn(znode));
       let data = Buffer.from(encodeRecord({ tokens }));
       // Expired tokens give way at once when a valid one needs their room.
-      if (data.length > RECORD_BYTES_MAX) data = Buffer.from(encodeRecord({ tokens: validAfter(nowMs, tokens) }));
+      if (data.length > RECORD_BYTES_MAX && (await this.#ensemble.isClockConfirmed()))
+        data = Buffer.from(encodeRecord({ tokens: validAfter(nowMs, tokens) }));
       if (data.length > RECORD_BYTES_MAX)
         throw new ProblemError('too-large', 'the cluster has no room for more tokens; revoke some');
       try {
@@ -127,10 +128,11 @@ export class StoredTokens {
     }
   }
 
-  /** Deletes the tokens that expired long ago. */
-  async deleteExpired(signal: AbortSignal): Promise<void> {
-    const kept = validAfter(this.#ensemble.clock.wallClockMs() - EXPIRED_RETAINED_MS, this.#tokens);
-    if (kept.length < this.#tokens.length) await this.change((tokens) => tokens, signal);
+  /** Deletes the tokens that expired long before `nowMs`, which the members must have confirmed. */
+  async deleteExpired(nowMs: number, signal: AbortSignal): Promise<void> {
+    const keep = (tokens: readonly StoredToken[]): readonly StoredToken[] =>
+      validAfter(nowMs - EXPIRED_RETAINED_MS, tokens);
+    if (keep(this.#tokens).length < this.#tokens.length) await this.change(keep, signal);
   }
 
   close(): void {

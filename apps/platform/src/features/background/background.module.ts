@@ -35,7 +35,7 @@ const PROBES = Symbol('Probes');
       provide: RolloutController,
       inject: [Ensemble, ConfigStore, Registry, PLATFORM_CONFIG, LOG, Host, SECRETS],
       useFactory: (
-        ...[{ client }, store, registry, { gates, configRoot: root }, log, { fetch }, { keys }]: [
+        ...[{ client, isClockConfirmed }, store, registry, { gates, configRoot: root }, log, { fetch }, { keys }]: [
           Ensemble,
           ConfigStore,
           Registry,
@@ -55,6 +55,7 @@ const PROBES = Symbol('Probes');
           findSetAside: setAsideFinder(client, registry),
           root,
           keys,
+          isClockConfirmed,
           logger: libraryLogger(log, 'rollouts'),
         }),
     },

@@ -39,11 +39,12 @@ export class Retention {
     return keepTrying({ timers: background, signal, pauseMs: 0, isEndless: true, log }, async () => {
       await background.sleep(INTERVAL_MS, signal);
       const nowMs = this.ensemble.clock.wallClockMs();
+      if (!(await this.ensemble.isClockConfirmed())) return;
       await Promise.all([
         this.#deleteServiceState(nowMs, signal),
         this.#deleteJobs(nowMs, signal),
         this.#deleteGroups(nowMs, signal),
-        this.tokens?.deleteExpired(signal),
+        this.tokens?.deleteExpired(nowMs, signal),
       ]);
     });
   }

@@ -38,7 +38,11 @@ function recorderTasks(
   const recorder = config.eventsEnabled
     ? createRecorder(ensemble.client, registry, {
         configRoot: config.configRoot,
-        retention: { ageMs: config.eventsRetentionMs, sizeBytes: config.eventsSizeBytesMax },
+        retention: {
+          ageMs: config.eventsRetentionMs,
+          sizeBytes: config.eventsSizeBytesMax,
+          isClockConfirmed: ensemble.isClockConfirmed,
+        },
         platform: { name: `${host}:${config.httpPort}`, host },
         askMembers: () => survey.ask(),
         beforeScan: () => load.clientsReturned(),

@@ -63,6 +63,8 @@ export interface RolloutControllerOptions {
   readonly id?: string;
   readonly logger?: Logger;
   readonly clock?: HostClock;
+  /** Tells whether the wall clock can be trusted. While it cannot, the controller deletes nothing that has expired. Default: it can. */
+  readonly isClockConfirmed?: () => Promise<boolean>;
 }
 
 /**
@@ -79,6 +81,7 @@ export class RolloutController {
   readonly #gates: Readonly<Record<string, Gate & { readonly needsCounts?: boolean }>>;
   readonly #logger: Logger;
   readonly #clock: HostClock;
+  readonly #isClockConfirmed: RolloutControllerOptions['isClockConfirmed'];
   readonly #rounds: JobRounds;
   readonly #damages: DamageScan;
   readonly #repairs: ScopePasses;
@@ -100,6 +103,7 @@ export class RolloutController {
     this.#gates = options.gates ?? {};
     this.#logger = options.logger ?? (() => undefined);
     this.#clock = clockOf(client, options.clock);
+    this.#isClockConfirmed = options.isClockConfirmed;
     this.#rollouts = new Rollouts(client, this.#reader, this.#clock, () => this.#rounds.fence);
     this.#subscribers = new Subscribers(client, this.#reader, this.#clock, options.keys);
     this.#findSetAside = options.findSetAside;
@@ -262,6 +266,7 @@ export class RolloutController {
   async #collect(signal: AbortSignal): Promise<void> {
     const slice = await this.#collections.next(this.#clock.nowMs(), signal);
     for (const scope of slice?.scopes ?? []) {
+      if ((await this.#isClockConfirmed?.()) === false) return;
       await this.#store.collect(scope, { signal });
       await deleteIfEnded(this.#client, this.#reader, scope, { nowMs: this.#clock.wallClockMs(), signal });
     }

@@ -28,6 +28,8 @@ const BATCH_BYTES_MAX = 800_000;
 export interface Retention {
   readonly ageMs: number;
   readonly sizeBytes: number;
+  /** Nothing expires unless the members confirm this host's clock. */
+  readonly isClockConfirmed: () => Promise<boolean>;
 }
 
 /** A change with its events. They are stored together or not at all. */
@@ -145,7 +147,8 @@ export class LogWriter {
     const segments = this.#segments;
     let excessBytes = segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, -this.retention.sizeBytes);
     for (let [oldest] = segments; oldest !== undefined; [oldest] = segments) {
-      if (!this.#hasExpired(oldest.changedAtMs) && (excessBytes <= 0 || segments.length === 1)) return;
+      const isExcess = excessBytes > 0 && segments.length > 1;
+      if (!isExcess && !(this.#isOld(oldest.changedAtMs) && (await this.retention.isClockConfirmed()))) return;
       await this.client.delete(oldest.path, this.call).catch(undefinedIfMissing);
       excessBytes -= oldest.sizeBytes;
       segments.shift();
@@ -156,7 +159,8 @@ export class LogWriter {
   async trimInbox(): Promise<void> {
     const prefix = `${EVENT_PATHS.inbox}/`;
     for (const path of this.checkpoint.paths()) {
-      if (path.startsWith(prefix) && this.#hasExpired(this.checkpoint.get<InboxFact>(path)!.atMs))
+      const isOld = path.startsWith(prefix) && this.#isOld(this.checkpoint.get<InboxFact>(path)!.atMs);
+      if (isOld && (await this.retention.isClockConfirmed()))
         await this.client.delete(path, this.call).catch(undefinedIfMissing);
     }
   }
@@ -165,7 +169,7 @@ export class LogWriter {
     return Math.floor(this.client.lifetime.host.clock.wallClockMs());
   }
 
-  #hasExpired(atMs: number): boolean {
+  #isOld(atMs: number): boolean {
     return atMs < this.#nowMs - this.retention.ageMs;
   }
 
