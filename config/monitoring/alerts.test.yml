@@ -263,6 +263,18 @@ tests:
               summary: 'the primary of stuck cannot commit'
               action: 'Its disk hangs, or too few standbys acknowledge its writes. "corral failover status" says why.'
 
+  - name: writes that succeed without a standby warn, and page nobody
+    interval: 1m
+    input_series:
+      - { series: 'corral_failover_primary{group="cache",candidate="a"}', values: '1x20' }
+      - { series: 'corral_failover_eligible{group="cache",candidate="a"}', values: '0x20' }
+      - { series: 'corral_failover_ready{group="cache",candidate="a"}', values: '0x20' }
+      - { series: 'corral_failover_unprotected{group="cache",candidate="a"}', values: '1x20' }
+    promql_expr_test:
+      - expr: 'count by (alertname, severity)(ALERTS{group="cache", alertstate="firing"})'
+        eval_time: 15m
+        exp_samples: [{ labels: '{alertname="CorralFailoverUnprotected", severity="warning"}', value: 1 }]
+
   - name: one platform is down, then both
     interval: 1m
     input_series:

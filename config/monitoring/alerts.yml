@@ -261,7 +261,7 @@ groups:
           summary: 'failover group {{ $labels.group }} has no primary'
           action: '"corral failover status" says what the group waits for. See docs/operations/database-runbook.md#operate-a-group.'
       - alert: CorralFailoverNoStandby
-        expr: 'max by (group) (corral_failover_eligible) == 0 and max by (group) (corral_failover_primary) == 1'
+        expr: 'max by (group) (corral_failover_eligible) == 0 and max by (group) (corral_failover_primary) == 1 unless max by (group) (corral_failover_unprotected) == 1'
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -274,9 +274,16 @@ groups:
         annotations:
           summary: 'the primary of {{ $labels.group }} cannot commit'
           action: 'Its disk hangs, or too few standbys acknowledge its writes. "corral failover status" says why.'
-      # A pause, maintenance mode and a missing primary have their own alerts.
+      - alert: CorralFailoverUnprotected
+        expr: 'max by (group) (corral_failover_unprotected) == 1'
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'the writes of {{ $labels.group }} succeed, but reach too few standbys'
+          action: 'Repair the standbys. If the primary is lost meanwhile, so are these writes.'
+      # A pause, maintenance mode, unprotected writes and a missing primary have their own alerts.
       - alert: CorralFailoverNotReady
-        expr: 'max by (group) (corral_failover_ready) == 0 and max by (group) (corral_failover_primary) == 1 unless max by (group) (corral_failover_paused) == 1 unless max by (group) (corral_failover_maintenance) == 1'
+        expr: 'max by (group) (corral_failover_ready) == 0 and max by (group) (corral_failover_primary) == 1 unless max by (group) (corral_failover_paused) == 1 unless max by (group) (corral_failover_maintenance) == 1 unless max by (group) (corral_failover_unprotected) == 1'
         for: 5m
         labels: { severity: critical }
         annotations:

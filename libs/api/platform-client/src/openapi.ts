@@ -1864,6 +1864,7 @@ export interface components {
         readonly sinceMs: number;
         readonly problem?: string;
       };
+      readonly vacantSinceMs?: number;
       readonly candidates: readonly {
         readonly incarnation?: string;
         readonly host?: string;
@@ -1893,6 +1894,7 @@ export interface components {
             readonly warnings?: readonly string[];
             readonly acknowledgingCount?: number;
             readonly notSynchronous?: string;
+            readonly refusesWrites?: string;
             readonly timelineMax?: number;
           };
           readonly stall?: string;
@@ -1901,6 +1903,7 @@ export interface components {
           readonly neverPromote?: boolean;
           readonly lagMax?: number;
           readonly failsafeAddress?: string;
+          readonly demotesInPlace?: boolean;
         };
         readonly reseed?: components['schemas']['FailoverReseed'];
         readonly lag?: number;
@@ -1923,6 +1926,7 @@ export interface components {
         readonly state: 'ready' | 'not-ready' | 'unknown';
         readonly reasons: readonly string[];
         readonly commitsBlocked?: string;
+        readonly unprotected?: string;
         readonly notSynchronous?: string;
         readonly warnings: readonly string[];
       };
@@ -1951,6 +1955,7 @@ export interface components {
       readonly isNewProcess?: boolean;
       readonly beganAtMs: number;
       readonly activeAtMs: number;
+      readonly gapMs?: number;
     };
     readonly GrpcCheck: {
       readonly intervalMs?: number;

@@ -25,6 +25,21 @@ it('replicates synchronously by default', () => {
   });
 });
 
+const POSTGRES = `${BASE}postgres: { dataDirectory: d, passwordFile: secret }\n`;
+
+it.each<[DriverName, string, string | undefined]>([
+  ['redis', REDIS, '127.0.0.1:16379'],
+  ['redis', `${REDIS}listen: 0.0.0.0:8080`, '127.0.0.1:8080'],
+  ['redis', `${REDIS}failsafe: { address: 127.0.0.2:7000 }`, '127.0.0.2:7000'],
+  ['redis', `${REDIS}failsafe: false`, undefined],
+  ['command', `${BASE}command: { promote: [a], demote: [a] }`, '127.0.0.1:16379'],
+  ['postgres', POSTGRES, undefined],
+  ['postgres', `${POSTGRES}synchronousCount: 0`, '127.0.0.1:16379'],
+  ['postgres', `${POSTGRES}continueAloneAfterMs: 5000`, '127.0.0.1:16379'],
+])('has failsafe mode where an outage of Corral would stop %s: %j', (driver, text, address) => {
+  expect(read(driver, text).failsafe?.address).toBe(address);
+});
+
 it.each<[DriverName, string, RegExp]>([
   ['redis', '', /id: is required\n.*address: is required\n.*redis.stateFile: is required/],
   ['redis', '[', /agent.yaml: .*line 1/],
@@ -32,7 +47,7 @@ it.each<[DriverName, string, RegExp]>([
   ['redis', `${REDIS}sessionTimeoutMs: 100`, /sessionTimeoutMs: 100 is not an integer from 5000/],
   ['redis', REDIS.replace('db-1', '"a\\" b"'), /id: .* is not a name/],
   ['redis', REDIS.replace('127.0.0.1:6379', 'x sslmode=disable:1'), /address: .* is not an address/],
-  ['redis', `${REDIS}failsafe: { secretFile: secret }`, /at least 16 characters\n.*listen: is required for failsafe/],
+  ['redis', `${REDIS}failsafe: { secretFile: secret }`, /secretFile: must hold at least 16 characters/],
   ['redis', `${BASE}redis: { stateFile: s, cliArguments: [-a, x] }`, /cliArguments: must not hold a password/],
   ['postgres', `${BASE}postgres: { dataDirectory: d, passwordFile: none }`, /passwordFile: cannot be read: .*none/],
   [

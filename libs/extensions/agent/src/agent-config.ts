@@ -19,6 +19,10 @@ export interface AgentConfig extends Omit<AgentOptions, 'signal' | 'restartSigna
 }
 
 const SECRET_LENGTH_MIN = 16;
+/** Without `listen`, the agents reach each other this far above the database's port, as the nodes of Redis Cluster do. */
+const PORT_DISTANCE = 10_000;
+const PORT_MAX = 65_535;
+const WILDCARDS = ['0.0.0.0', '::'];
 const DRIVERS: Readonly<Record<DriverName, SectionReader>> = {
   postgres: readPostgres,
   redis: readRedis,
@@ -39,7 +43,8 @@ export function readAgentConfig(
   if (settings.continueAloneAfterMs !== undefined && settings.synchronousCount !== 1)
     source.fail('continueAloneAfterMs', 'requires a synchronousCount of 1');
   const listen = parseAddress(settings.listen);
-  const failsafe = given?.['failsafe'] === undefined ? undefined : readFailsafe(given['failsafe'], source, listen);
+  const section = given?.['failsafe'] ?? (stopsWithoutCorral(driver, settings) && {});
+  const failsafe = section === false ? undefined : readFailsafe(section, source, settings);
   const create = DRIVERS[driver](given?.[driver], source, settings);
   if (source.problems.length > 0) throw new ConfigurationError(file, source.problems);
   const [program, ...args] = source.command(settings.fence) ?? [];
@@ -81,13 +86,26 @@ function readYaml(file: string): unknown {
   }
 }
 
-function readFailsafe(given: unknown, file: SettingsFile, listen: Address | undefined): AgentOptions['failsafe'] {
+/** A synchronous PostgreSQL primary outlasts Corral on the replies of its standbys. Every other primary would have to stop. */
+const stopsWithoutCorral = (driver: DriverName, { continueAloneAfterMs, synchronousCount }: AgentSettings): boolean =>
+  driver !== 'postgres' || synchronousCount === 0 || continueAloneAfterMs !== undefined;
+
+function readFailsafe(given: unknown, file: SettingsFile, agent: AgentSettings): AgentOptions['failsafe'] {
   const { address, secretFile } = readSection(new FailsafeSettings(), given, 'failsafe', file.problems);
   const secret = file.secret('failsafe.secretFile', secretFile);
   if (secret !== undefined && secret.length < SECRET_LENGTH_MIN)
     file.fail('failsafe.secretFile', `must hold at least ${SECRET_LENGTH_MIN} characters`);
-  if (listen === undefined) return file.fail('listen', 'is required for failsafe mode');
-  if (address === undefined && ['0.0.0.0', '::'].includes(listen.host))
-    file.fail('failsafe.address', `is required when listening on ${listen.host}`);
-  return { secret: secret ?? '', address: address ?? formatHost(listen) };
+  const [database, listen] = [parseAddress(agent.address), parseAddress(agent.listen)];
+  if (database === undefined) return undefined;
+  if (listen !== undefined) {
+    const host = WILDCARDS.includes(listen.host) ? database.host : listen.host;
+    return { secret, address: address ?? formatHost({ host, port: listen.port }) };
+  }
+  const own = parseAddress(address) ?? besideDatabase(database);
+  return { secret, address: formatHost(own), listen: own };
 }
+
+const besideDatabase = ({ host, port }: Address): Address => ({
+  host,
+  port: port + PORT_DISTANCE > PORT_MAX ? port - PORT_DISTANCE : port + PORT_DISTANCE,
+});

@@ -35,7 +35,7 @@ export class AgentSettings {
 }
 
 export class FailsafeSettings {
-  @IsDefined() @IsLine secretFile!: string;
+  @IsLine secretFile?: string;
   @IsAddress address?: string;
 }
 

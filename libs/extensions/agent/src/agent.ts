@@ -26,8 +26,14 @@ export interface AgentOptions {
   readonly replication?: Omit<ReplicationOptions, 'failsafe' | 'acknowledges'>;
   /** Where `/primary`, `/replica` and `/metrics` are served. */
   readonly listen?: Address;
-  /** Enables failsafe mode, which requires `listen`. `address` is where the other agents reach this one. */
-  readonly failsafe?: { readonly address: string; readonly secret: string };
+  /** Enables failsafe mode. `address` is where the other agents reach this one. It requires the agent's `listen`, or one of its own. */
+  readonly failsafe?: {
+    readonly address: string;
+    /** A secret of all agents. Without one, each agent has a key that it publishes in the group. */
+    readonly secret?: string | undefined;
+    /** Where only the requests of other agents are served. */
+    readonly listen?: Address;
+  };
   /** Starts the watchdog of the driver's emergency stop. Default: a separate process. */
   readonly startWatchdog?: ((emergencyStop: Tool) => Watchdog) | undefined;
   readonly logger: Logger;
@@ -45,14 +51,15 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
   const { candidate, driver, group: name, logger, signal } = options;
   const { id, root } = candidate;
   checkCapabilities(driver);
-  const failsafe =
-    options.failsafe && new FailsafeLink(options.failsafe.address, { ...options.failsafe, group: name, id });
   const watchdog = options.startWatchdog?.(driver.emergencyStop) ?? new ProcessWatchdog(driver, logger);
   const watching = new AbortController();
   let endpoints: ReturnType<typeof createEndpoints> | undefined;
   try {
+    const keyOf = (member: string): string | undefined => group.failsafeKeyOf(member);
+    const failsafe =
+      options.failsafe && new FailsafeLink(options.failsafe.address, { ...options.failsafe, group: name, id, keyOf });
     const replication = { ...options.replication, failsafe, acknowledges: driver.countsEveryStandby || undefined };
-    const group = new FailoverGroup(client, name, {
+    const group: FailoverGroup = new FailoverGroup(client, name, {
       host: ownHostName(),
       ...candidate,
       replication,
@@ -79,6 +86,13 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
       void (async () => {
         for await (status of new Failover(client, { root }).watch(name, { signal: watching.signal }));
       })().catch(() => undefined);
+    }
+    if (options.listen === undefined && options.failsafe?.listen !== undefined) {
+      endpoints = createEndpoints({ group: name, failsafe, confirm: (request) => group.confirmPrimary(request) });
+      // Nobody has asked for this port, so it must not keep a database from starting. The group's status warns of its absence.
+      await listen(endpoints, options.failsafe.listen).catch((error: Error) =>
+        logger('warn', 'failsafe mode has no port; set listen', { error: error.message }),
+      );
     }
     await driver.check();
     if (driver.groupSettings !== undefined)
@@ -140,6 +154,7 @@ function withWatchdog(driver: Driver, watchdog: Watchdog, timers: Timers): Lifec
     observe: driver.observe && observe,
     commitsRequireStandbys: driver.commitsRequireStandbys,
     lossMsMax: driver.lossMsMax,
+    demotesInPlace: driver.demotesInPlace,
     origin: driver.origin?.bind(driver),
     async adopt(signal) {
       const position = await driver.adopt?.(signal);
@@ -149,6 +164,7 @@ function withWatchdog(driver: Driver, watchdog: Watchdog, timers: Timers): Lifec
     maintain: driver.maintain?.bind(driver),
     memory: driver.memory,
     detach: driver.detach?.bind(driver),
+    describeReload: driver.describeReload?.bind(driver),
     rejoin: driver.rejoin?.bind(driver),
     reseed: driver.reseed?.bind(driver),
     restart: driver.restart?.bind(driver),

@@ -13,7 +13,7 @@ const CAPABILITIES = {
   adoption: { members: ['origin', 'adopt', 'letGo', 'observe', 'memory', 'watchdogFile'], requires: 'replication' },
   /** The driver finds what would break a failover, and can replace damaged data. */
   repair: { members: ['examine', 'maintain', 'reseed'], requires: 'replication' },
-  /** A standby keeps its data and its position through a restart. */
+  /** A standby can be restarted, and then claims its former position or none. */
   restart: { members: ['restart'], requires: 'replication' },
 } as const satisfies Record<Capability, { members: readonly (keyof Driver)[]; requires: string | undefined }>;
 

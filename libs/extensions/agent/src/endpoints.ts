@@ -8,7 +8,8 @@ const REQUEST_MS_MAX = 10_000;
 
 export interface EndpointSources {
   readonly group: string;
-  readonly state: () => AgentState;
+  /** Without a state, the server answers only other agents. */
+  readonly state?: () => AgentState;
   readonly failsafe: FailsafeLink | undefined;
   readonly confirm: (request: FailsafeRequest) => boolean;
 }
@@ -45,16 +46,17 @@ async function answer(
   response: ServerResponse,
 ): Promise<[status: number, text: string]> {
   const [path] = url.split('?');
-  if (path === '/primary') return state().isPrimary ? [200, 'primary'] : [503, 'not the primary'];
-  if (path === '/replica') {
+  if (state !== undefined && path === '/primary')
+    return state().isPrimary ? [200, 'primary'] : [503, 'not the primary'];
+  if (state !== undefined && path === '/replica') {
     const problem = whyNoReplica(state());
     return problem === undefined ? [200, 'replica'] : [503, problem];
   }
-  if (path === '/metrics') return [200, await metricsOf(group, state())];
+  if (state !== undefined && path === '/metrics') return [200, await metricsOf(group, state())];
   if (path !== FAILSAFE_PATH || method !== 'POST' || failsafe === undefined)
-    return [404, 'the paths are /primary, /replica and /metrics'];
+    return [404, state ? 'the paths are /primary, /replica and /metrics' : 'this port is for other agents; set listen'];
   const signature = failsafe.answer(headers[MESSAGE_HEADER], headers[SIGNATURE_HEADER], confirm);
-  if (typeof signature === 'number') return [signature, signature === 401 ? 'wrong secret' : 'not confirmed'];
+  if (typeof signature === 'number') return [signature, signature === 401 ? 'wrong signature' : 'not confirmed'];
   response.setHeader(SIGNATURE_HEADER, signature);
   return [200, 'confirmed'];
 }
@@ -114,8 +116,13 @@ const AGENT_METRICS: readonly (readonly [string, string, Reading])[] = [
   ['corral_failover_ready', 'Whether a failover would succeed now; left out while that is unknown.', isReady],
   [
     'corral_failover_commits_blocked',
-    "Whether the primary's commits are waiting for its disk or its standbys.",
+    "Whether the primary's commits fail, or wait for its disk or its standbys.",
     (state) => readinessIn(state) && readinessIn(state)?.commitsBlocked !== undefined,
+  ],
+  [
+    'corral_failover_unprotected',
+    'Whether the primary answers writes that reach too few standbys.',
+    (state) => readinessIn(state) && readinessIn(state)?.unprotected !== undefined,
   ],
   ['corral_failover_warnings', "Warnings in the group's status.", (state) => readinessIn(state)?.warnings.length],
   [

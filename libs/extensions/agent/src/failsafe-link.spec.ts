@@ -1,5 +1,8 @@
 import { createHmac } from 'node:crypto';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
 import { expect, it } from '@jest/globals';
+import { createEndpoints } from './endpoints.js';
 import { FailsafeLink } from './failsafe-link.js';
 
 const link = new FailsafeLink('127.0.0.1:1', { group: 'db', id: 'b', secret: 'right' });
@@ -23,4 +26,26 @@ it('promises only to a signed request for this candidate, with a signature that 
   expect([{ to: 'c' }, { group: 'other' }, { timeline: 1 }].map((change) => answer('right', change))).toEqual([
     409, 409, 409,
   ]);
+});
+
+it('without a secret, exchanges a promise only between the keys that the record has', async () => {
+  const keys = new Map<string, string | undefined>();
+  const linkOf = (id: string): FailsafeLink =>
+    new FailsafeLink('', { group: 'db', id, keyOf: (each) => keys.get(each) });
+  const [primary, standby] = [linkOf('a'), linkOf('b')];
+  const server = createEndpoints({ group: 'db', failsafe: standby, confirm: () => true });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const peer = { id: 'b', address: `127.0.0.1:${(server.address() as AddressInfo).port}` };
+  const ask = (a: string | undefined, b: string | undefined): Promise<boolean> => {
+    keys.set('a', a).set('b', b);
+    return primary.ask(peer, { id: 'a', timeline: 2, durationMs: 100 }, new AbortController().signal);
+  };
+  try {
+    const other = linkOf('c').key;
+    expect(await ask(primary.key, standby.key)).toBe(true);
+    expect([await ask(other, standby.key), await ask(primary.key, other)]).toEqual([false, false]);
+    expect([await ask(undefined, standby.key), await ask(primary.key, 'damaged')]).toEqual([false, false]);
+  } finally {
+    server.close().closeAllConnections();
+  }
 });

@@ -127,7 +127,7 @@ it('a member of PostgreSQL counts as reachable although each login looks its nam
     setTimeout(() => late.abort(), ms);
     return late.signal;
   });
-  const probes = new PeerProbes({ conninfo: () => '', askMember } as never);
+  const probes = new PeerProbes({ conninfo: () => '', askMember, askPrimary: askMember } as never);
   const peers = [{ id: 'b', address: 'b.test:5432', isServing: true }] as never as Peer[];
   const first = probes.problems(peers, signal);
   await pass(3 * LOOKUP_MS);

@@ -12,13 +12,12 @@ import { encodeRecord, type OptionNames } from '@corral/primitives';
 import { unlessAborted } from '@corral/timing';
 import { hostname } from 'node:os';
 import { ActiveConnection, type ConnectionOptions } from './active-connection.js';
-import { comparePositions } from './database/position.js';
-import { hasUnknownData, isEmptyBesideData, NEVER_PROMOTE } from './decision/eligibility.js';
 import { activeIn, type Reseed, STOPPING, type SwitchRequest, type Transition } from './decision/group-state.js';
 import type { HandBackPlan } from './decision/hand-back.js';
 import { ended, NEW_GROUP } from './decision/transitions.js';
-import { DataLossError, NoHealthyStandbyError, SwitchoverRejectedError } from './errors.js';
+import { NoHealthyStandbyError, SwitchoverRejectedError } from './errors.js';
 import { awaitWarmUp } from './group/await-warm-up.js';
+import { checkData } from './group/check-data.js';
 import { deleteOwn } from './group/delete-own.js';
 import { type Active, type GroupStatus, statusOf, watchStatus } from './group/group-status.js';
 import { GroupView } from './group/group-view.js';
@@ -281,7 +280,7 @@ export class Failover {
       if (lastTokenIn(view) !== token) throw new SwitchoverRejectedError(group, 'the active has changed meanwhile');
       const status = statusOf(group, view);
       checkTarget(status, to, isForced);
-      checkData(status, { to, isForced, acceptDataLoss });
+      checkData(status, view.state, { to, isForced, acceptDataLoss });
       const path = layoutOf(group, this.#location).request;
       const request: SwitchRequest = { to, askedBy, isForced, acceptDataLoss, token };
       try {
@@ -350,39 +349,6 @@ function checkTarget(
   const known = candidates.map(({ id }) => id).join(', ') || 'none';
   if (target === undefined) reject(`${to} is not a candidate; there are ${known}`);
   if (!isForced && target?.problem !== undefined) reject(`${to} cannot take over: ${target.problem}`);
-}
-
-/** @throws DataLossError, SwitchoverRejectedError if the data of the target, or of every standby, rules it out */
-function checkData(
-  { active, candidates, group }: GroupStatus,
-  { acceptDataLoss, isForced, to }: Pick<SwitchRequest, 'to' | 'isForced' | 'acceptDataLoss'>,
-): void {
-  const targets = candidates
-    .filter(({ id, problem }) => (to === undefined ? id !== active?.id && problem === undefined : id === to))
-    .sort(
-      (a, b) =>
-        comparePositions(b.replication?.position, a.replication?.position) ||
-        Number(hasUnknownData(b)) - Number(hasUnknownData(a)),
-    );
-  if (targets.some(({ ineligible }) => ineligible === undefined)) return;
-  const [target = targets[0]] = targets.filter(({ replication }) => replication?.neverPromote !== true);
-  if (target?.ineligible === undefined) return;
-  const { id, ineligible, lag = 0, replication } = target;
-  if (to === undefined && isEmptyBesideData(target, candidates)) {
-    const strays = candidates.filter(hasUnknownData).map((each) => each.id);
-    throw new SwitchoverRejectedError(
-      group,
-      `${id} is empty, and only ${strays.join(', ')} has data; name the next active with --to`,
-    );
-  }
-  if (ineligible !== NEVER_PROMOTE) {
-    if (acceptDataLoss === true) return;
-    if (isForced)
-      throw new DataLossError(group, id, lag > 0 ? `${ineligible} (its last known lag is ${lag})` : ineligible);
-    // The active waits for a named target that is only behind.
-    if (to !== undefined && replication?.role === 'standby' && replication.condition?.unready === undefined) return;
-  }
-  throw new SwitchoverRejectedError(group, `${id} cannot take over: ${ineligible}`);
 }
 
 /**

@@ -13,6 +13,7 @@ export type {
   Observation,
   Peer,
   Promotion,
+  Reload,
   ReplicationOptions,
   Standbys,
   TimelineMemory,

@@ -1,6 +1,7 @@
 /** What agents observe in their databases, on the pages of the console. */
 import { runFailoverAgent } from '@corral/agent';
 import { Client } from '@corral/client';
+import { FailoverGroup } from '@corral/failover';
 import { silentLogger } from '@corral/primitives';
 import { expect, it } from '@jest/globals';
 import { FakeDatabase } from '../../../virtual/contract/failover/fake-database.js';
@@ -10,6 +11,30 @@ const GROUP = 'ledger-db';
 const WARNING = `the slot <b>cdc</b> holds WAL in /var/lib/postgresql/${'long_name_'.repeat(8)}/pg_wal`;
 
 export function failoverSuite(stage: () => ConsoleStage): void {
+  it('shows the loss of the only candidate as a failure, with the time in which nothing was active', async () => {
+    const { browser, connect } = stage();
+    const [lost, next] = [new Client({ connect }).start(), new Client({ connect }).start()];
+    const serve = (client: Client): Promise<void> =>
+      new Promise((resolve) => {
+        const candidate = new FailoverGroup(client, 'reports', { id: 'only', logger: silentLogger });
+        candidate.run(() => (resolve(), new Promise(() => undefined))).catch(() => undefined);
+      });
+    try {
+      await serve(lost);
+      await lost.close();
+      await browser.on('/failover/reports', (page) => page.getByText('No candidate is active').first().waitFor());
+      await serve(next);
+      await browser.look('/failover/reports', 'failover-gap', async (page) => {
+        await page.getByText('it was lost, and started again').first().waitFor();
+        await page.getByText(/nothing was active for \d/).waitFor();
+      });
+    } finally {
+      await next.close();
+      const cleaner = new Client({ connect }).start();
+      await cleaner.deleteRecursive('/failover/reports').finally(() => cleaner.close());
+    }
+  });
+
   it('shows whether a database is ready to fail over, and why not', async () => {
     const { browser, connect } = stage();
     const stopping = new AbortController();

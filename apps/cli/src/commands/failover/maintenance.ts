@@ -114,7 +114,7 @@ export function defineRestart(parent: Command): void {
   viaPlatform(parent.command('restart'))
     .summary('restart the databases one at a time')
     .description(
-      'Restart the databases one at a time, as after a change of a setting that requires it. The standbys come first, and the primary restarts in a switchover. The command stops at the first database that does not come back.',
+      'Restart the databases one at a time, as after a minor upgrade or a change of a setting that requires it. The standbys come first, and the primary follows after a switchover. The command stops at the first database that does not come back.',
     )
     .argument('<group>', 'a failover group')
     .argument('[ids...]', 'restart only these standbys')
@@ -140,11 +140,8 @@ async function restartInTurn(restart: RollingRestart, named: readonly string[]):
     );
   // Readiness is awaited only if the group was ready before, because some groups, such as one of two servers, never are.
   const wasReady = readiness?.state === 'ready';
-  for (const id of named.length > 0 ? named : ids.filter((each) => each !== active.id)) {
-    host.writeError(`${id}: restarting\n`);
-    await failover.restartStandby({ group, id, timeoutMs });
-    await untilBack(restart, id, wasReady);
-  }
+  for (const id of named.length > 0 ? named : ids.filter((each) => each !== active.id))
+    await restartStandby(restart, id, wasReady);
   if (named.length > 0) return;
   // If a failover has happened meanwhile, the new primary has restarted already, so the command only waits for the former one.
   if ((await failover.status({ group })).active?.id === active.id) {
@@ -153,6 +150,15 @@ async function restartInTurn(restart: RollingRestart, named: readonly string[]):
     host.writeError(`${to}: active\n`);
   }
   await untilBack(restart, active.id, wasReady);
+  if (candidates.find(({ id }) => id === active.id)?.replication?.demotesInPlace === true)
+    await restartStandby(restart, active.id, wasReady);
+}
+
+async function restartStandby(restart: RollingRestart, id: string, mustBeReady: boolean): Promise<void> {
+  const { failover, group, host, timeoutMs } = restart;
+  host.writeError(`${id}: restarting\n`);
+  await failover.restartStandby({ group, id, timeoutMs });
+  await untilBack(restart, id, mustBeReady);
 }
 
 function whyNotBack({ candidates, readiness }: GroupStatus, id: string, mustBeReady: boolean): string | undefined {

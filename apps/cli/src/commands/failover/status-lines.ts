@@ -7,7 +7,7 @@ const SILENT = 'it is silent, and keeps the role until its lease ends';
 
 /** A group as an operator reads it: its candidates, its readiness, and how the last one became active. */
 export function statusLines(status: GroupStatus): string[] {
-  const { active, candidates, maintenance, paused, transitions } = status;
+  const { active, candidates, maintenance, paused, transitions, vacantSinceMs } = status;
   const hasPositions = candidates.some((candidate) => candidate.replication !== undefined);
   const rows = candidates.map((candidate) => {
     const { address = '', fencingError, id, ineligible, notReady, obstacle, priority, problem, reseed } = candidate;
@@ -50,7 +50,9 @@ export function statusLines(status: GroupStatus): string[] {
     maintenance !== undefined &&
       `maintenance: started by ${maintenance.askedBy}, ${new Date(maintenance.sinceMs).toISOString()}; the agents only watch`,
     maintenance === undefined && obstacle !== undefined && `waiting: ${obstacle}`,
+    vacantSinceMs !== undefined && `no active since: ${new Date(vacantSinceMs).toISOString()}`,
     last !== undefined && `last change: ${transitionInWords(last)}`,
+    last?.gapMs !== undefined && `time without an active: ${(last.gapMs / 1000).toFixed(1)} s`,
   ].filter((note) => note !== false);
   return [...tableOf(withProcessColumns([head, ...rows], candidates)), '', ...notes.map(printable)];
 }
@@ -104,6 +106,7 @@ function replicationInWords({
   if (replication === undefined) return undefined;
   if (replication.synchronousCount === 0)
     return readiness.notSynchronous === undefined ? 'asynchronous' : `asynchronous: ${readiness.notSynchronous}`;
+  if (readiness.unprotected !== undefined) return `unprotected: ${readiness.unprotected}`;
   const standbys = `${replication.synchronousCount} of the standbys`;
   if (readiness.notSynchronous !== undefined) return `writes may not reach ${standbys}: ${readiness.notSynchronous}`;
   // The count is missing if the examination has failed, or if the driver has none.

@@ -1,7 +1,7 @@
-import type { Transition, TransitionCause } from '../../common/api/types.js';
+import type { FailoverGroup, Transition, TransitionCause } from '../../common/api/types.js';
 
 /** Why the active changed, and whether that was a failure. */
-export const CAUSES: Readonly<Record<TransitionCause, { readonly text: string; readonly isFailure: boolean }>> = {
+const CAUSES: Readonly<Record<TransitionCause, { readonly text: string; readonly isFailure: boolean }>> = {
   'first-start': { text: 'the first start', isFailure: false },
   restart: { text: 'it started again', isFailure: false },
   crash: { text: 'the active crashed', isFailure: true },
@@ -12,19 +12,28 @@ export const CAUSES: Readonly<Record<TransitionCause, { readonly text: string; r
   'fail-back': { text: 'the preferred one is back', isFailure: false },
 };
 
+/** Why this change happened. An active that has started again without having stopped gracefully was lost meanwhile. */
+export function causeOf({ cause, gapMs = 0, oldActive }: Transition): (typeof CAUSES)[TransitionCause] {
+  const wasLost = cause === 'restart' && oldActive !== 'stopped' && gapMs > 0;
+  return wasLost ? { text: 'it was lost, and started again', isFailure: true } : CAUSES[cause];
+}
+
 /** A time in which a candidate was active. */
 export interface Term {
   readonly candidate: string;
   readonly fromMs: number;
   readonly toMs: number;
-  readonly cause: TransitionCause;
+  readonly began: Transition;
 }
 
 /** Who was active when, out of the transitions. Between two terms no candidate was. */
-export function termsOf(transitions: readonly Transition[], activeNow: boolean, nowMs: number): readonly Term[] {
-  return transitions.map(({ activeAtMs, cause, to }, i) => {
-    const next = transitions[i + 1];
-    const endMs = next?.beganAtMs ?? (activeNow ? nowMs : activeAtMs);
-    return { candidate: to, fromMs: activeAtMs, toMs: Math.max(endMs, activeAtMs), cause };
+export function termsOf(
+  { active, transitions, vacantSinceMs }: Pick<FailoverGroup, 'active' | 'transitions' | 'vacantSinceMs'>,
+  nowMs: number,
+): readonly Term[] {
+  return transitions.map((began, i) => {
+    const { activeAtMs, to } = began;
+    const endMs = transitions[i + 1]?.beganAtMs ?? (active === undefined ? (vacantSinceMs ?? activeAtMs) : nowMs);
+    return { candidate: to, fromMs: activeAtMs, toMs: Math.max(endMs, activeAtMs), began };
   });
 }

@@ -25,7 +25,7 @@ import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
 import { shortenIds } from '../../common/ui/words.js';
 import { CandidateBadge } from './candidate-badge.js';
-import { CAUSES } from './causes.js';
+import { causeOf } from './causes.js';
 import { HOLDING_KINDS, type HoldingKind } from './holders.js';
 import { obstacleIn, ReadinessSummary } from './readiness.js';
 
@@ -121,7 +121,7 @@ function GroupCard({ group }: { readonly group: string }): React.JSX.Element {
         )}
         {last !== undefined && (
           <Text size="sm" c="dimmed">
-            {shortenIds(last.to)} took over <Ago atMs={last.activeAtMs} />: {CAUSES[last.cause].text}
+            {shortenIds(last.to)} took over <Ago atMs={last.activeAtMs} />: {causeOf(last).text}
           </Text>
         )}
       </Stack>

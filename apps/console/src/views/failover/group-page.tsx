@@ -15,7 +15,7 @@ import { ProcessNote } from '../../common/ui/process-note.js';
 import { describeDuration } from '../../common/ui/time.js';
 import { shortenIds } from '../../common/ui/words.js';
 import { CandidateBadge } from './candidate-badge.js';
-import { CAUSES, termsOf } from './causes.js';
+import { causeOf, termsOf } from './causes.js';
 import { obstacleIn, ReadinessNotices } from './readiness.js';
 import { SwitchoverButton } from './switchover.js';
 import { useGroup } from './use-group.js';
@@ -223,15 +223,15 @@ const SHOWN_MAX = 20;
 /** A line for each candidate, with the times in which it was active. A term that a failure began has a red edge. */
 function TermLine({ status }: { readonly status: FailoverGroup }): React.JSX.Element {
   const nowMs = useNowMs();
-  const terms = termsOf(status.transitions, status.active !== undefined, nowMs).slice(-SHOWN_MAX);
+  const terms = termsOf(status, nowMs).slice(-SHOWN_MAX);
   const names = [...new Set([...status.candidates.map(({ id }) => id), ...terms.map(({ candidate }) => candidate)])];
   const lanes = names.map((id) => ({
     id,
     name: <span title={id}>{shortenIds(id)}</span>,
     spans: terms
       .filter(({ candidate }) => candidate === id)
-      .map(({ cause, fromMs, toMs }) => {
-        const { isFailure, text } = CAUSES[cause];
+      .map(({ began, fromMs, toMs }) => {
+        const { isFailure, text } = causeOf(began);
         return { fromMs, toMs, isFailure, text: `active (${text})` };
       }),
   }));
@@ -248,13 +248,14 @@ function TransitionList({ transitions }: { readonly transitions: readonly Transi
         {[...transitions]
           .reverse()
           .slice(0, TRANSITION_SHOWN_MAX)
-          .map(({ activeAtMs, askedBy, beganAtMs, cause, from, oldActive, to }) => (
+          .map((transition) => ({ ...transition, ...causeOf(transition) }))
+          .map(({ activeAtMs, askedBy, from, gapMs, isFailure, oldActive, text, to }) => (
             <Table.Tr key={activeAtMs}>
               <Table.Td>
                 <Text size="sm">
                   <b>{shortenIds(from === undefined || from === to ? to : `${from} → ${to}`)}</b>{' '}
-                  <Text span inherit c={CAUSES[cause].isFailure ? 'red' : 'dimmed'}>
-                    {CAUSES[cause].text}
+                  <Text span inherit c={isFailure ? 'red' : 'dimmed'}>
+                    {text}
                   </Text>
                 </Text>
                 <Text size="xs" c="dimmed">
@@ -263,7 +264,9 @@ function TransitionList({ transitions }: { readonly transitions: readonly Transi
                     oldActive === undefined
                       ? undefined
                       : `the old active was ${oldActive === 'unfenced' ? 'not fenced' : oldActive}`,
-                    from === undefined ? undefined : gapOf(cause, describeDuration(activeAtMs - beganAtMs)),
+                    gapMs === undefined || gapMs === 0
+                      ? undefined
+                      : `nothing was active for ${describeDuration(gapMs)}`,
                   ]
                     .filter(Boolean)
                     .join(', ')}
@@ -277,9 +280,4 @@ function TransitionList({ transitions }: { readonly transitions: readonly Transi
       </Table.Tbody>
     </Table>
   );
-}
-
-/** The group learns of a crash when the session of the active ends, not when the process does. */
-function gapOf(cause: Transition['cause'], duration: string): string {
-  return cause === 'crash' ? `taken over ${duration} after its session ended` : `nothing was active for ${duration}`;
 }

@@ -35,6 +35,11 @@ export function ReadinessNotices({
           {reason}
         </Alert>
       ))}
+      {readiness.unprotected !== undefined && (
+        <Alert color="yellow" title="Writes are unprotected" role="status" style={WRAPPED}>
+          {readiness.unprotected}
+        </Alert>
+      )}
       {active !== undefined && (
         <Alert color={VERDICTS[state].color} title={VERDICTS[state].text} role="status">
           {reasons.length > 0 && <Texts texts={reasons} />}

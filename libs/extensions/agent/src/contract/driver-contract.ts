@@ -180,10 +180,13 @@ const GUARANTEES: Readonly<Record<Capability | 'every driver', Checks>> = {
     },
   },
   restart: {
-    async 'a restarted standby keeps its position'(pair) {
+    async 'a restarted standby claims its former position, or none, and follows again'(pair) {
       const position = await pair.detach();
       await pair.standby.driver.restart!(pair.signal);
-      assert.deepEqual(await pair.detach(), position);
+      const holdings = await pair.standby.driver.detach!(pair.signal);
+      // Only a driver that describes what a restart has left may forget the position.
+      const mayForget = pair.standby.driver.describeReload !== undefined && holdings === 'unknown';
+      if (!mayForget) assert.deepEqual(await pair.detach(), position);
       await pair.follow();
     },
   },

@@ -41,6 +41,7 @@ export interface CandidateCondition {
   readonly reseed?: CandidateData['reseed'];
   readonly restart?: CandidateData['restart'];
   readonly isHandingOver?: true | undefined;
+  readonly lostTerm?: CandidateData['lostTerm'];
 }
 
 /**
@@ -201,6 +202,7 @@ export class CandidateZnode {
       changedAtMs,
       afterLoss,
       isHandingOver,
+      lostTerm: this.#condition.lostTerm,
       reseed,
       restart,
     };

@@ -87,6 +87,11 @@ export class FailoverGroup {
     return this.#replica?.confirmPrimary(request) === true;
   }
 
+  /** Returns the `Failsafe.key` of a member, as of the last record that this candidate has read. */
+  failsafeKeyOf(id: string): string | undefined {
+    return this.#replica?.failsafeKeyOf(id);
+  }
+
   /**
    * Call this just before ending `run` or `serve`, to leave the database running for the next process of this candidate. The standbys of a primary wait
    * three session timeouts for that process. It requires the steps `adopt` and `letGo`.

@@ -168,8 +168,11 @@ async function takeTurn<T>(
   let term: Term | undefined;
   const stops = [
     onAbort(stopping, () => {
-      if (replica?.isLettingGo === true) turn.abort();
-      else endTurn({ cause: 'shutdown' });
+      if (replica?.isLettingGo === true) return turn.abort();
+      const shutDown = (): void => endTurn({ cause: 'shutdown' });
+      const catchingUp = replica?.awaitSuccessor(turn.signal);
+      if (catchingUp === undefined) shutDown();
+      else void catchingUp.then(shutDown);
     }),
     decisions.watch((step) => {
       void term?.repair();

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Step } from '../decision/decide.js';
 import type { Decisions } from '../decision/decisions.js';
 import type { GroupRecord, Handover, LastActive, TransitionCause } from '../decision/group-state.js';
-import { activated, ended, NEW_GROUP, steppedDown } from '../decision/transitions.js';
+import { activated, ended, endOfTerm, NEW_GROUP, steppedDown } from '../decision/transitions.js';
 import type { GroupView } from '../group/group-view.js';
 import type { CandidateSettings } from '../options.js';
 import type { CandidateZnode } from './candidate-znode.js';
@@ -16,8 +16,16 @@ import type { ManagedDatabase } from './managed-database.js';
 
 /** A check that passes only on the active has this long after a switchover or a fail-back to pass there, or to fail on the former active. */
 const TRIAL_MS = 60_000;
-/** A handover waits for a write of the ports that is under way, so that write has a short limit, and is repeated after as long a pause. */
-const PORTS_WRITE_MS = 1000;
+/** A handover waits for an amendment of the record that is under way, so that write has a short limit, and is repeated after as long a pause. */
+const AMENDMENT_MS = 1000;
+/**
+ * An active that crashes may have no witness, so it records this often that it is alive, and the history counts the gap from there. Every
+ * candidate reads each of these writes, so a large group has longer intervals.
+ */
+const ALIVE_EVERY_MS = { min: 5000, perCandidate: 1000 };
+/** A timer that is later than this shows that the process was frozen. */
+const LATE_MS = 1000;
+const HANDOVER_ATTEMPTS = 2;
 
 /** The objects that a candidate uses while it takes part in a group. */
 export interface Candidacy {
@@ -43,8 +51,10 @@ export class Term {
   readonly #grant: Grant;
   #cause: TransitionCause = 'restart';
   #isOver = false;
-  /** The last write of the ports. Each write of the record needs the version that the one before has left. */
-  #portsWritten: Promise<void> | undefined;
+  /** When the timer of the signs of life last ran on time. */
+  #punctualAtMs = 0;
+  /** The last amendment. Each write of the record needs the version that the one before has left. */
+  #amended: Promise<void> | undefined;
   /** Whether the candidate has stepped down for a ready standby while its own health check and its database had no problem. */
   #hasOnlyYielded = false;
 
@@ -61,7 +71,7 @@ export class Term {
   async begin(): Promise<TransitionCause | undefined> {
     const { decisions, replica, settings, view, znode } = this.#candidacy;
     const { fence, signal } = this.#grant;
-    const beganAtMs = settings.wallClockMs();
+    let asked: Extract<Step, { kind: 'activate' }> | undefined;
     for (;;) {
       try {
         await view.refresh({ signal });
@@ -74,11 +84,17 @@ export class Term {
         else {
           // An earlier failure of the hook is cleared, because an operator has confirmed the fencing or the policy is to proceed.
           znode.update({ fencingError: undefined });
-          this.#cause = step.cause;
+          // An operator may stop waiting during a long promotion, which deletes the request, but has still caused the change.
+          if (step.askedBy !== undefined) asked = step;
+          const { askedBy, cause } = asked ?? step;
+          this.#cause = cause;
           const replication = await replica?.prepare(this.#grant, record);
           if (replication === 'failed') return undefined;
           if (replication === 'again') continue;
-          const next = activated(record, this.#asActive(), { ...step, beganAtMs });
+          const active = this.#asActive();
+          const hasNoGap = replica?.hasKeptServing === true && record.lastActive !== undefined;
+          const endedAtMs = hasNoGap ? active.sinceMs : endOfTerm(record, view.state.candidates);
+          const next = activated(record, active, { askedBy, cause, endedAtMs });
           await view.writeRecord({ ...next, replication }, { fence });
         }
       } catch (error) {
@@ -90,26 +106,73 @@ export class Term {
   #asActive(): LastActive {
     const { address, id, incarnation, registration, replication, wallClockMs } = this.#candidacy.settings;
     const holder = replication === undefined && { incarnation, leaseMs: this.#candidacy.access.leaseMs };
+    const nowMs = wallClockMs();
     return {
       id,
       address,
       ports: registration?.instance.ports,
       token: this.#grant.fence.token,
-      sinceMs: wallClockMs(),
+      sinceMs: nowMs,
+      aliveAtMs: nowMs,
       ...holder,
     };
   }
 
   /** A transport may begin to listen during the term. */
   #recordPorts(): void {
+    void this.#amend((active) => {
+      const ports = this.#candidacy.settings.registration?.instance.ports;
+      return isDeepStrictEqual({ ...ports }, { ...active.ports }) ? undefined : { ...active, ports };
+    });
+  }
+
+  /** Records the signs of life of this term, until the returned function is called. */
+  #keepRecordingLife(): () => void {
     const { access, settings, view } = this.#candidacy;
+    let timer: unknown;
+    let isWriting = false;
+    let dueAtMs = settings.wallClockMs();
+    const wait = (): void => {
+      const nowMs = settings.wallClockMs();
+      if (nowMs - dueAtMs <= LATE_MS) this.#punctualAtMs = nowMs;
+      dueAtMs = nowMs + this.#aliveEveryMs;
+      timer = access.timers.setTimeout(tick, dueAtMs - nowMs);
+    };
+    const tick = (): void => {
+      wait();
+      if (isWriting || view.isStale || this.#grant.signal.aborted) return;
+      const aliveAtMs = settings.wallClockMs();
+      isWriting = true;
+      void this.#amend((active) => (active.aliveAtMs === aliveAtMs ? undefined : { ...active, aliveAtMs })).then(() => {
+        isWriting = false;
+      });
+    };
+    wait();
+    return () => access.timers.clearTimeout(timer);
+  }
+
+  /** An active that is cut off works on for a while without recording it, so it tells its successor when it has stopped. */
+  #reportLoss(): void {
+    const { settings, znode } = this.#candidacy;
+    // A process that wakes from a freeze learns of the loss late, and has done no work meanwhile.
+    const nowMs = settings.wallClockMs();
+    if (nowMs - this.#punctualAtMs > this.#aliveEveryMs + LATE_MS) return;
+    znode.update({ lostTerm: { token: this.#grant.fence.token, atMs: nowMs } });
+  }
+
+  get #aliveEveryMs(): number {
+    return Math.max(ALIVE_EVERY_MS.min, ALIVE_EVERY_MS.perCandidate * this.#candidacy.view.state.candidates.length);
+  }
+
+  /** Changes this term's entry in the record, until `change` returns `undefined`. The promise never rejects. */
+  #amend(change: (active: LastActive) => LastActive | undefined): Promise<void> {
+    const { access, view } = this.#candidacy;
     const { fence, signal } = this.#grant;
     const outdated = (): GroupRecord | undefined => {
       const { record } = view.state;
       if (this.#isOver || record === 'damaged' || record.lastActive?.token !== fence.token) return undefined;
-      const ports = settings.registration?.instance.ports;
-      const isSame = isDeepStrictEqual({ ...ports }, { ...record.lastActive.ports });
-      return isSame ? undefined : { ...record, lastActive: { ...record.lastActive, ports } };
+      const lastActive = change(record.lastActive);
+      return lastActive && { ...record, lastActive };
     };
     const write = async (limit: AbortSignal): Promise<void> => {
       for (let next = outdated(); next !== undefined; next = outdated()) {
@@ -117,12 +180,12 @@ export class Term {
         await view.refresh({ signal: limit });
       }
     };
-    if (outdated() === undefined && this.#portsWritten === undefined) return;
+    if (outdated() === undefined && this.#amended === undefined) return Promise.resolve();
     const { timers } = access;
-    const attempt = (): Promise<void> => withDeadline({ timeoutMs: PORTS_WRITE_MS, timers }, write);
-    this.#portsWritten = Promise.resolve(this.#portsWritten).then(() =>
-      keepTrying({ timers, signal, pauseMs: PORTS_WRITE_MS }, attempt),
-    );
+    const attempt = (): Promise<void> => withDeadline({ timeoutMs: AMENDMENT_MS, timers }, write);
+    return (this.#amended = Promise.resolve(this.#amended).then(() =>
+      keepTrying({ timers, signal, pauseMs: AMENDMENT_MS }, attempt),
+    ));
   }
 
   /** Runs the fencing hook once, and records the result. After a failure, the fencing policy decides what happens. */
@@ -182,8 +245,10 @@ export class Term {
       this.#hasOnlyYielded = znode.isYielding;
       znode.update({ isStopping: true });
       const reason: unknown = signal.reason;
-      if (reason instanceof GrantLostError && reason.reason !== 'released')
+      if (reason instanceof GrantLostError && reason.reason !== 'released') {
         settings.logger('warn', 'lost the role of the active', { group, id: settings.id, cause: reason.reason });
+        this.#reportLoss();
+      }
       timer = timers.setTimeout(() => {
         settings.logger('warn', 'the work of the active has not ended after its signal', {
           group,
@@ -196,6 +261,7 @@ export class Term {
     });
     if (settings.registration !== undefined) stops.push(settings.registration.onChange(() => this.#recordPorts()));
     this.#recordPorts();
+    stops.push(this.#keepRecordingLife());
     const end = await settle(action);
     const wasStopped = signal.aborted;
     for (const each of [stop, ...stops]) each();
@@ -218,24 +284,34 @@ export class Term {
 
   /** Records how this active has ended, and releases the grant. If the record cannot be written, the next active fences this one. */
   async #handOver(handover: Handover | undefined, isGraceful: boolean): Promise<void> {
-    const { access, replica, settings, view } = this.#candidacy;
-    const { fence } = this.#grant;
+    const { settings } = this.#candidacy;
     if (this.#isOver) return;
     this.#isOver = true;
-    if (this.#portsWritten !== undefined) await this.#portsWritten;
-    const { record } = view.state;
-    if (handover !== undefined && record !== 'damaged' && record.lastActive?.token === fence.token) {
+    if (this.#amended !== undefined) await this.#amended;
+    if (handover !== undefined) {
       // An unhealthy active may not have stopped, even if its action has returned.
       const isStopped = isGraceful && (handover.cause !== 'unhealthy' || this.#hasOnlyYielded);
-      const timeoutMs = access.handoverTimeoutMs;
-      const replication = record.replication && { ...record.replication, demoted: replica?.demoted };
-      await view
-        .writeRecord(steppedDown({ ...record, replication }, handover, isStopped), { fence, timeoutMs })
-        .catch((error: unknown) => {
-          settings.logger('warn', 'failed to record the handover', { id: settings.id, error: describeError(error) });
-        });
+      await this.#recordHandover(handover, isStopped).catch((error: unknown) => {
+        settings.logger('warn', 'failed to record the handover', { id: settings.id, error: describeError(error) });
+      });
     }
     await this.#grant.release().catch(() => undefined);
+  }
+
+  async #recordHandover(handover: Handover, isStopped: boolean): Promise<void> {
+    const { access, replica, view } = this.#candidacy;
+    const { fence } = this.#grant;
+    const timeoutMs = access.handoverTimeoutMs;
+    for (let attempt = 0; attempt < HANDOVER_ATTEMPTS; attempt += 1) {
+      // An earlier write that was given up may have arrived after all, and has then changed the version.
+      if (attempt > 0)
+        await withDeadline({ timeoutMs: AMENDMENT_MS, timers: access.timers }, (signal) => view.refresh({ signal }));
+      const { record } = view.state;
+      if (record === 'damaged' || record.lastActive?.token !== fence.token) return;
+      const replication = record.replication && { ...record.replication, demoted: replica?.demoted };
+      const next = steppedDown({ ...record, replication }, handover, isStopped);
+      if (await view.writeRecord(next, { fence, timeoutMs })) return;
+    }
   }
 
   /** Writes the record again after an operator has damaged it. */

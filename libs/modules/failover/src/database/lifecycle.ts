@@ -41,7 +41,17 @@ export interface Promotion {
  * What a detached database holds. `unknown`: it is empty, or may have lost data that it once acknowledged. `complete`: it cannot tell its position, but
  * has everything that it wrote as the primary.
  */
-export type Holdings = (Position & Lineage) | 'unknown' | 'complete';
+export type Holdings = (Position & Lineage & Pick<Inspection, 'writtenOffset'>) | 'unknown' | 'complete';
+
+/** The data that a database has read back from its files in a restart. It may lack the last writes that the database had before. */
+export interface Reload {
+  /** A `log` lacks at most the writes of the last seconds. A `snapshot` may be of any age. */
+  readonly source: 'log' | 'snapshot';
+  /** The data reaches at least this far. A snapshot ends here. */
+  readonly position?: Position;
+  /** Whether the database was a primary whose standbys had all left, and has every write that they confirmed. */
+  readonly isAheadOfStandbys?: boolean;
+}
 
 /**
  * The work that waits inside a database at the moment of an inspection. Each field is present only while something waits for that resource, and holds
@@ -60,6 +70,8 @@ export interface Waiting {
 /** The result of `inspect`. `system` and `history` are read only once, after a promotion. */
 export interface Inspection extends Pick<Lineage, 'system' | 'history'> {
   readonly position?: Position;
+  /** On a primary whose offset also grows without writes, as with pings: the end of its last write. Default: the offset of `position`. */
+  readonly writtenOffset?: bigint;
   /** Whether a standby receives data from the active. Default: true. */
   readonly isStreaming?: boolean;
   /**
@@ -123,6 +135,8 @@ export interface Condition {
   readonly acknowledgingCount?: number;
   /** For a primary: why acknowledged writes may be on fewer standbys than `setStandbys` asked for. */
   readonly notSynchronous?: string;
+  /** For a primary: why it answers every write with an error, although a failover would not help. */
+  readonly refusesWrites?: string;
   /** For a primary: a short text for the `maintain` of its standbys. Responses omit it. @hidden */
   readonly notes?: string;
   /** The highest timeline that exists anywhere, as far as this database knows. The group issues only higher ones. */
@@ -165,6 +179,8 @@ export interface Lifecycle {
    * that the database acknowledges nothing more, that it has never acknowledged anything beyond `offset`, and that it holds all data up to there.
    */
   detach?(signal: AbortSignal, onReceived?: (offset: bigint) => void): Promise<Holdings>;
+  /** Runs after `detach` has reported no position, and tells what a restart has left. It resolves with `undefined` if the database is empty. */
+  describeReload?(signal: AbortSignal): Promise<Reload | undefined>;
   /** Runs before `follow`: sets aside data that the active does not have, and copies what replication cannot deliver. */
   rejoin?(active: Upstream, signal: AbortSignal): Promise<unknown>;
   /**
@@ -174,9 +190,12 @@ export interface Lifecycle {
   reseed?(active: Upstream, onProgress: (percent: number) => void, signal: AbortSignal): Promise<unknown>;
   /**
    * Stops and starts a standby at an operator's request, so that it reads its settings again. It must stop nothing if it can tell that the start would
-   * fail. A rolling restart reaches the primary through a switchover, so a graceful `demote` must have the same effect there.
+   * fail. A rolling restart reaches the primary through a switchover, so a graceful `demote` must have the same effect there, unless
+   * `demotesInPlace` is set.
    */
   restart?(signal: AbortSignal): Promise<unknown>;
+  /** Whether `demote` leaves the database's process running. A rolling restart then restarts the former primary after the switchover. */
+  readonly demotesInPlace?: boolean;
   /** Starts replicating from the active. */
   follow?(active: Upstream, signal: AbortSignal): Promise<unknown>;
   /** Rejects if the database is down or not in this role. A primary is then replaced at once. */
@@ -198,7 +217,7 @@ export interface Lifecycle {
    * for as long as `inspect` reports fresh `standbyReplies`.
    */
   readonly commitsRequireStandbys?: boolean;
-  /** For a database that answers writes without its standbys: a standby that lacks the writes of a longer time is not promoted by itself. */
+  /** For a database that answers writes without its standbys: a standby that lacks an older write than this is not promoted by itself. */
   readonly lossMsMax?: number;
   readonly memory?: TimelineMemory;
   /**
@@ -232,6 +251,8 @@ export interface FailsafeRequest {
 export interface Failsafe {
   /** Where the other candidates reach this one. */
   readonly address: string;
+  /** A public key of this candidate. The record keeps it, and the other candidates get it from `FailoverGroup.failsafeKeyOf`. */
+  readonly key?: string | undefined;
   /** Delivers the request to `FailoverGroup.confirmPrimary` of the candidate at `peer.address`, and resolves with its result. */
   ask(
     peer: { readonly id: string; readonly address: string },

@@ -14,6 +14,10 @@ export interface ReportedPosition {
 
 export const reported = ({ offset, timeline }: Position): ReportedPosition => ({ timeline, offset: String(offset) });
 
+/** The end of the last write of a primary at this position. */
+export const endOfWrites = (position: Position, writtenOffset = position.offset): ReportedPosition =>
+  reported({ timeline: position.timeline, offset: writtenOffset });
+
 export function isPosition(value: unknown): value is ReportedPosition {
   const { offset, timeline } = (value ?? {}) as Partial<ReportedPosition>;
   return Number.isSafeInteger(timeline) && typeof offset === 'string' && /^\d{1,20}$/.test(offset);

@@ -1,4 +1,4 @@
-import type { Condition, Observation, Standbys } from './lifecycle.js';
+import type { Condition, Observation, Reload, Standbys } from './lifecycle.js';
 import type { TimelineMark } from './lineage.js';
 import type { ReportedPosition } from './position.js';
 
@@ -56,10 +56,13 @@ export interface ReplicaState {
   /** The greatest lag with which this candidate may be promoted. */
   readonly lagMax?: number;
   readonly failsafeAddress?: string;
+  /** Whether a switchover leaves the process of the former primary running. */
+  readonly demotesInPlace?: boolean;
 }
 
 /** The report that a candidate writes for the other candidates. A status omits the fields that this type adds. */
 export interface ReplicaReport extends ReplicaState {
+  readonly failsafeKey?: string;
   /** The last timeline that the group gave this database. */
   readonly mark?: TimelineMark;
   /** The standby receives nothing from the active, but its own database answers and has room, so it would take part in a failover. */
@@ -77,6 +80,10 @@ export interface ReplicaReport extends ReplicaState {
    * still be running.
    */
   readonly received?: { readonly token: number; readonly position: ReportedPosition };
+  /** What a detached database without a `position` has read back from its files. */
+  readonly reload?: Omit<Reload, 'position'> & { readonly position?: ReportedPosition };
+  /** The last write that this candidate saw before its primary failed. It is reported for as long as the database may soon be back. */
+  readonly lastWrite?: ReportedPosition;
   /** This field is set in maintenance mode, while the candidate only watches its database. */
   readonly watched?: WatchedDatabase;
   /** What the candidate supports. */
@@ -85,6 +92,8 @@ export interface ReplicaReport extends ReplicaState {
     readonly canReseed: boolean;
     readonly canRestart: boolean;
     readonly continuesAlone: boolean;
+    /** Whether the database answers writes that no standby has, whatever its `synchronousCount`. */
+    readonly answersAlone?: boolean;
     /** How many standbys the candidate's commits would wait for. */
     readonly synchronousCount: number;
   };
@@ -93,7 +102,7 @@ export interface ReplicaReport extends ReplicaState {
 /** The part of a candidate's report that never changes. */
 export type ReplicaTraits = Pick<
   ReplicaReport,
-  'acknowledges' | 'neverPromote' | 'lagMax' | 'failsafeAddress' | 'abilities'
+  'acknowledges' | 'neverPromote' | 'lagMax' | 'failsafeAddress' | 'failsafeKey' | 'demotesInPlace' | 'abilities'
 >;
 
 /**
@@ -134,6 +143,7 @@ export interface Member {
   readonly id: string;
   readonly acknowledges: boolean;
   readonly failsafeAddress?: string;
+  readonly failsafeKey?: string;
 }
 
 /** Invariant: every acknowledged write is on more than `synchronousCount` of the acknowledging members. */
@@ -165,7 +175,7 @@ export interface ReplicationRecord extends Membership {
    * is known to have the writes before that, or the one that `LossFloor` has set.
    */
   readonly floor?: ReportedPosition;
-  /** If `LossFloor` has set the floor: the primary went on writing for longer than this after it. */
+  /** If `LossFloor` has set the floor: the write that ends there was older than this while the primary still ran. */
   readonly floorAgeMs?: number;
   /** The latest candidates that were members, or began a promotion. */
   readonly known?: readonly string[];

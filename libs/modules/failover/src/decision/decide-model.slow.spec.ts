@@ -92,7 +92,7 @@ class Model {
       this.#record = ended(this.#record, 'fenced');
     } else {
       const active = { id, token: holder.token, sinceMs: this.#nowMs };
-      this.#record = activated(this.#record, active, { ...step, beganAtMs: this.#nowMs });
+      this.#record = activated(this.#record, active, { ...step, endedAtMs: this.#nowMs });
       this.acting.add(id);
       this.takeovers += 1;
     }

@@ -13,6 +13,7 @@ import {
 import {
   activeIn,
   type Candidate,
+  type CandidateReport,
   type GroupRecord,
   type GroupState,
   type LastActive,
@@ -22,6 +23,7 @@ import {
   type TransitionCause,
 } from './group-state.js';
 import { type FlappingPolicy, leastRecentlyFailed, quarantineEndMs } from './quarantine.js';
+import { heldPositionOf } from './restarted.js';
 
 /** When a group changes its active by itself. */
 export interface FailoverPolicy {
@@ -167,16 +169,21 @@ function withoutQuarantined(group: GroupState, record: GroupRecord, { policy, no
   return { ...group, candidates: group.candidates.filter((each) => !others.includes(each) || first.includes(each)) };
 }
 
-function takeOver({ id }: Candidate, group: GroupState, { handover, lastActive }: GroupRecord): Step {
-  if (lastActive === undefined) return { kind: 'activate', id, cause: 'first-start', reason: 'the group is new' };
-  if (lastActive.id === id) return { kind: 'activate', id, cause: 'restart', reason: `${id} was active last` };
+function takeOver({ id, replication }: Candidate, group: GroupState, { handover, lastActive }: GroupRecord): Step {
+  const request = requestOf(group, lastActive);
+  // The history names the operator who has forced the choice, whatever had ended the term before.
+  const isForced = request?.isForced === true && (request.to ?? id) === id && replication?.isHeldOver !== true;
+  const forced = isForced ? ({ cause: 'failover', askedBy: request.askedBy } as const) : undefined;
+  if (lastActive === undefined)
+    return { kind: 'activate', id, ...forced, cause: 'first-start', reason: 'the group is new' };
+  if (lastActive.id === id)
+    return { kind: 'activate', id, cause: 'restart', ...forced, reason: `${id} was active last` };
   if (lastActive.end === undefined) {
     return { kind: 'fence', id, old: lastActive, reason: `${lastActive.id} has not stopped in order` };
   }
-  const request = requestOf(group, lastActive);
   const cause = handover?.cause ?? (request && causeOf(request)) ?? 'crash';
   const askedBy = handover === undefined ? request?.askedBy : handover.askedBy;
-  return { kind: 'activate', id, cause, askedBy, reason: `${lastActive.id} is ${lastActive.end}` };
+  return { kind: 'activate', id, cause, askedBy, ...forced, reason: `${lastActive.id} is ${lastActive.end}` };
 }
 
 /** What the policy would say if this candidate were lost now. A pause is left out, because every reader sees it. */
@@ -313,12 +320,20 @@ export function replicatedSuccessor(
   // An active that has stepped down loses a tie, and one that has crashed wins it, as in a group without positions.
   const isFormer = ({ id }: Candidate): boolean => id === lastActive?.id;
   const hasLeft = handover !== undefined || request !== undefined;
-  const first = (test: (candidate: Candidate) => boolean, a: Candidate, b: Candidate): number =>
+  const first = (test: (candidate: CandidateReport) => boolean, a: CandidateReport, b: CandidateReport): number =>
     Number(test(b)) - Number(test(a));
+  // A restarted primary that cannot tell its position is safe only if no other member has more, so it comes before all positions.
+  const isBackWithMost = (each: CandidateReport): boolean =>
+    isFormer(each) &&
+    heldPositionOf(each.replication) === undefined &&
+    (each.replication?.isComplete === true || each.replication?.reload !== undefined) &&
+    whyUnsafe(each, group, record) === undefined;
   const [best] = eligible.sort(
     (a, b) =>
       first((each) => each.replication !== undefined, a, b) ||
-      comparePositions(b.replication?.position, a.replication?.position) ||
+      first(isBackWithMost, a, b) ||
+      comparePositions(heldPositionOf(b.replication), heldPositionOf(a.replication)) ||
+      first((each) => each.replication?.position !== undefined, a, b) ||
       first((each) => each.id === named, a, b) ||
       first((each) => hasData(each.replication), a, b) ||
       first((each) => each.replication?.condition?.unready === undefined, a, b) ||
@@ -328,7 +343,19 @@ export function replicatedSuccessor(
       first(isFormer, a, b) ||
       (a.id < b.id ? -1 : 1),
   );
-  if (best !== undefined) return best;
+  if (best !== undefined) return whyFormerIsAwaited(best, group, record) ?? best;
   const reasons = candidates.map((each) => `${each.id}: ${each.problem ?? whyUnsafe(each, group, record) ?? ''}`);
   return `no candidate can be promoted safely; ${reasons.join('; ')}`;
+}
+
+/** A crashed primary is often back within seconds. That wait is better than a successor that is known to lack writes. */
+function whyFormerIsAwaited(
+  best: CandidateReport,
+  { candidates }: GroupState,
+  record: GroupRecord,
+): string | undefined {
+  const former = candidates.find(({ id }) => id === record.lastActive?.id);
+  if (former === undefined || answerOf(former, record) !== undefined) return undefined;
+  const lacksWrites = comparePositions(heldPositionOf(best.replication), former.replication?.lastWrite) < 0;
+  return lacksWrites ? `waiting for ${former.id} to restart, because ${best.id} lacks its last writes` : undefined;
 }

@@ -17,8 +17,8 @@ const ABILITIES = { synchronousCount: 0, canWatch: true, canReseed: true, canRes
 
 const primary = (offset: number): CandidateReport => standby('a', offset, { role: 'primary' });
 const received = (offset: number, token = 5, timeline = 1) => ({ received: { token, position: at(offset, timeline) } });
-const handedOver = (cause: 'fail-back' | 'switchover' | 'unhealthy'): GroupRecord =>
-  recordOf({ demoted: { position: at(100) } }, { handover: { cause, atMs: 0 } });
+const handedOver = (cause: 'fail-back' | 'shutdown' | 'switchover' | 'unhealthy', synchronousCount = 0): GroupRecord =>
+  recordOf({ demoted: { position: at(100) }, synchronousCount }, { handover: { cause, atMs: 0 } });
 const onlyOn = (members: string): string => `acknowledged writes may exist only on ${members}`;
 const inDoubt = (members: string): string =>
   `the group's record may be older than its databases, and newer writes may exist on ${members}; b says: restored`;
@@ -199,11 +199,19 @@ describe('without an active, a promotion', () => {
 
   describe('after a handover', () => {
     const LACKS = 'it lacks the last writes of a';
+    const WAITS = `${LACKS}, which was stopped; the group waits for a, so start its agent`;
 
     it.each<Row>([
       ['needs the last writes in a switchover', handedOver('switchover'), [detached('b', 99), plain('a')], LACKS],
       ['needs them in a fail-back', handedOver('fail-back'), [detached('b', 99), plain('a')], LACKS],
-      ['does not need them if the old active is gone', handedOver('switchover'), [detached('b', 99)], undefined],
+      ['needs them if the old active is gone', handedOver('switchover'), [detached('b', 99)], WAITS],
+      ['needs them after a shutdown', handedOver('shutdown'), [detached('b', 99)], WAITS],
+      [
+        'does not need them if every write has waited for a standby',
+        handedOver('shutdown', 1),
+        [detached('b', 99), detached('c', 99)],
+        undefined,
+      ],
       ['does not need them after a failure', handedOver('unhealthy'), [detached('b', 99), plain('a')], undefined],
       [
         'does not need them if they are unknown',

@@ -4,10 +4,14 @@
  */
 import { comparePositions, furthest, lagBehind, type ReportedPosition } from '../database/position.js';
 import { NO_REPLICATION, type ReplicaReport } from '../database/replica-state.js';
-import type { Candidate, CandidateReport, GroupRecord, GroupState } from './group-state.js';
+import type { Candidate, CandidateReport, GroupRecord, GroupState, TransitionCause } from './group-state.js';
+import { heldPositionOf, whyMemberMayBeAhead } from './restarted.js';
 
 export const NEVER_PROMOTE = 'it is set to never be promoted';
 const EMPTY = 'it is empty, or has lost its position in a restart';
+const RESTARTED = 'it has restarted, and its files may lack writes that it has confirmed';
+/** In these handovers the primary was healthy when it stopped, so it still has every write. */
+const PLANNED: readonly (TransitionCause | undefined)[] = ['switchover', 'fail-back', 'shutdown'];
 
 /** Whether replication positions decide the next active in this group. */
 export const isReplicated = ({ candidates }: GroupState, record: GroupRecord): boolean =>
@@ -32,7 +36,7 @@ export function isCoveredBy({ replication }: CandidateReport, answer: ReplicaRep
 
 /** Whether an answer comes from a database with data, even if that data does not count, as after a restore. */
 export const hasData = (report: ReplicaReport | undefined): boolean =>
-  (report?.position ?? report?.timelineMax) !== undefined;
+  (report?.position ?? report?.timelineMax ?? report?.reload) !== undefined;
 
 /** Whether a candidate has data that the group does not recognize, as after a major upgrade, or as a standby in a new group. */
 export const hasUnknownData = ({ replication }: Candidate): boolean =>
@@ -47,14 +51,15 @@ export const isEmptyBesideData = ({ replication }: Candidate, candidates: readon
 
 /** The last known position of the active, or of the last one. */
 export function activePositionIn({ candidates }: GroupState, record: GroupRecord): ReportedPosition | undefined {
-  const own = candidates.find(({ id }) => id === record.lastActive?.id)?.replication?.position;
+  const own = candidates.find(({ id }) => id === record.lastActive?.id)?.replication;
   const seen = candidates.map((candidate) => answerOf(candidate, record)?.activePosition);
-  return furthest([own, record.replication?.demoted?.position, ...seen]);
+  const { demoted, floor } = record.replication ?? NO_REPLICATION;
+  return furthest([heldPositionOf(own), own?.lastWrite, demoted?.position, floor, ...seen]);
 }
 
-export function lagOf({ replication }: Candidate, group: GroupState, record: GroupRecord): number | undefined {
-  const ahead = activePositionIn(group, record);
-  return ahead && replication?.position && lagBehind(ahead, replication.position);
+export function lagOf({ replication }: CandidateReport, group: GroupState, record: GroupRecord): number | undefined {
+  const [ahead, own] = [activePositionIn(group, record), heldPositionOf(replication)];
+  return ahead && own && lagBehind(ahead, own);
 }
 
 /** Returns why the active cannot hand over to this standby, however long it waits. */
@@ -98,17 +103,55 @@ export function whyUnsafe(candidate: Candidate, group: GroupState, record: Group
   if (answer.isStray === true) return 'it is on a timeline that the group did not begin';
   const unseen = whyRecordInDoubt(answer.position, group, record);
   if (unseen !== undefined) return unseen;
-  if (answer.position === undefined)
-    return isFormer && answer.isComplete === true ? undefined : whyNoEmptyStart(answer, group, record);
+  if (answer.position === undefined) {
+    if (isFormer && answer.isComplete === true) return undefined;
+    if (answer.reload === undefined) return whyNoEmptyStart(answer, group, record);
+    return isFormer ? whyNoReturn(answer.reload, group, record) : RESTARTED;
+  }
   const belowFloor = whyBelowFloor(answer.position, record);
   if (belowFloor !== undefined) return belowFloor;
   const final = finalPositionIn(group, record);
-  const isPlanned = record.handover?.cause === 'switchover' || record.handover?.cause === 'fail-back';
   if (final !== undefined && comparePositions(answer.position, final) >= 0) return undefined;
-  if (final !== undefined && isPlanned && group.candidates.some(({ id }) => id === record.lastActive?.id)) {
-    return `it lacks the last writes of ${record.lastActive?.id ?? 'the old active'}`;
-  }
-  return whyNoQuorum(answer, group, record) ?? (isFormer ? undefined : whyTooFar(candidate, group, record));
+  return (
+    (final === undefined || isFormer ? undefined : whyHandoverIsIncomplete(answer, group, record)) ??
+    whyNoQuorum(answer, group, record) ??
+    (isFormer ? undefined : whyTooFar(candidate, group, record))
+  );
+}
+
+/**
+ * Judges a candidate that is behind the final position of the last active. A planned handover must lose nothing, whatever began it. Where
+ * every write waits for standbys, the quorum rule proves that too, so such a group does not wait for a primary that has left.
+ */
+function whyHandoverIsIncomplete(
+  own: ReplicaReport,
+  { candidates }: GroupState,
+  { handover, lastActive, replication = NO_REPLICATION }: GroupRecord,
+): string | undefined {
+  if (!PLANNED.includes(handover?.cause) || lastActive === undefined) return undefined;
+  const lack = `it lacks the last writes of ${lastActive.id}`;
+  const isPresent = candidates.some(({ id }) => id === lastActive.id);
+  if (isPresent && handover?.cause !== 'shutdown') return lack;
+  const areWritesOnStandbys = replication.synchronousCount > 0 && own.abilities?.answersAlone !== true;
+  if (areWritesOnStandbys) return undefined;
+  return isPresent ? lack : `${lack}, which was stopped; the group waits for ${lastActive.id}, so start its agent`;
+}
+
+/** Returns why the last active, which has restarted with its data, must not go on as the primary. */
+function whyNoReturn(
+  own: NonNullable<ReplicaReport['reload']>,
+  { candidates }: GroupState,
+  record: GroupRecord,
+): string | undefined {
+  const { demoted, floor, members } = record.replication ?? NO_REPLICATION;
+  const staleBelow = furthest([floor, demoted?.position]);
+  const doubts = members.flatMap(({ id }) => {
+    if (id === record.lastActive?.id) return [];
+    const member = candidates.find((candidate) => candidate.id === id);
+    const doubt = whyMemberMayBeAhead(own, member && answerOf(member, record), staleBelow);
+    return doubt === undefined ? [] : `${id} (${doubt})`;
+  });
+  return doubts.length === 0 ? undefined : `it has restarted, and newer writes may exist on ${doubts.join(', ')}`;
 }
 
 function whyBelowFloor(position: ReportedPosition | undefined, { replication }: GroupRecord): string | undefined {
@@ -116,7 +159,7 @@ function whyBelowFloor(position: ReportedPosition | undefined, { replication }: 
   if (comparePositions(position, floor) >= 0) return undefined;
   return floorAgeMs === undefined
     ? 'it has not caught up with the primary that was handed back after maintenance'
-    : `it lacks the writes of more than ${Math.round(floorAgeMs / 1000)} s`;
+    : `it lacks writes that are more than ${Math.round(floorAgeMs / 1000)} s old`;
 }
 
 /** If the record may be older than the databases, it cannot show which member has the newest writes, so every member has to answer. */
@@ -161,8 +204,23 @@ function whyNoQuorum(own: ReplicaReport, { candidates }: GroupState, record: Gro
     if (answer.position === undefined || (answer.position.timeline === 0 && timeline > 0)) return `${id} (no position)`;
     return comparePositions(answer.position, own.position) > 0 ? `${id} (ahead)` : [];
   });
-  if (missing.length <= synchronousCount) return undefined;
+  if (missing.length <= synchronousCount || hasAllThatIsLeft(own, candidates, record)) return undefined;
   return `acknowledged writes may exist only on ${missing.join(', ')}`;
+}
+
+/**
+ * After the primary and a standby have restarted, too few positions remain for the quorum rule, and no further answer can come. A standby
+ * then suffices if it has the last write that the primary's candidate has seen, and is behind no member.
+ */
+function hasAllThatIsLeft(own: ReplicaReport, candidates: readonly CandidateReport[], record: GroupRecord): boolean {
+  return (record.replication ?? NO_REPLICATION).members.every(({ id }) => {
+    const member = candidates.find((candidate) => candidate.id === id);
+    const answer = member && answerOf(member, record);
+    if (answer === undefined || comparePositions(heldPositionOf(answer), own.position) > 0) return false;
+    if (id !== record.lastActive?.id) return true;
+    const lastWrite = answer.lastWrite ?? (answer.reload?.source === 'log' ? answer.reload.position : undefined);
+    return lastWrite !== undefined && comparePositions(lastWrite, own.position) <= 0;
+  });
 }
 
 function whyTooFar(candidate: Candidate, group: GroupState, record: GroupRecord): string | undefined {

@@ -53,6 +53,8 @@ export interface CandidateReport extends Candidate {
   readonly hasPassedAsStandby?: boolean;
   /** The active sets this flag before it follows an operator's request. From then on, deleting the request may not stop the handover. */
   readonly isHandingOver?: boolean;
+  /** When this candidate's last term ended, if it lost its grant and so could not record that. */
+  readonly lostTerm?: { readonly token: number; readonly atMs: number };
   /** The last restart request that the candidate has finished, with the error if the restart failed. */
   readonly restart?: { readonly token: number; readonly error?: string };
 }
@@ -90,6 +92,8 @@ export interface LastActive {
   /** The fencing token of its grant. */
   readonly token: number;
   readonly sinceMs: number;
+  /** When the term was last known to be alive. The active renews this every few seconds. A record of 0.7.0 lacks it. */
+  readonly aliveAtMs?: number;
   /** The process that holds the term, since a restarted one has the same id. A database outlives its agent, so it has none. */
   readonly incarnation?: string;
   /** How long the grant outlasts the last renewal, if a lease holds it. */
@@ -119,9 +123,14 @@ export interface Transition {
   readonly oldActive?: ActiveEnd;
   /** Set if the new active is another process with the id of the old one. */
   readonly isNewProcess?: boolean;
-  /** When the old active began to step down, or its loss was noticed. */
+  /** When the old active began to step down, or was last known to be alive. */
   readonly beganAtMs: number;
   readonly activeAtMs: number;
+  /**
+   * How long no candidate was active. After a crash it can be a few seconds too long, because it counts from the last sign of life. It is
+   * absent for the first active, and if an earlier release has not recorded that sign.
+   */
+  readonly gapMs?: number;
 }
 
 /** What the group remembers when all candidates are gone. */

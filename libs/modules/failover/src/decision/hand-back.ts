@@ -202,6 +202,6 @@ export function handedBack(
   const active = { id: primary.id, address: primary.address, token: lastActive.token, sinceMs: nowMs };
   const { transitions } = isContinued
     ? record
-    : activated({ ...record, handover: undefined }, active, { cause: 'failover', askedBy, beganAtMs: nowMs });
+    : activated({ ...record, handover: undefined }, active, { cause: 'failover', askedBy, endedAtMs: undefined });
   return { lastActive: active, replication, transitions };
 }

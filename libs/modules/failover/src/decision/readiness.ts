@@ -20,8 +20,10 @@ export interface Readiness {
   readonly state: 'ready' | 'not-ready' | 'unknown';
   /** Why the group is not `ready`. */
   readonly reasons: readonly string[];
-  /** Why the primary's commits are waiting, if they are. */
+  /** Why the primary's commits are waiting or failing, if they are. */
   readonly commitsBlocked?: string;
+  /** Why the writes that the primary answers reach too few standbys. Only a database such as Redis answers them in that state. */
+  readonly unprotected?: string;
   /** Why acknowledged writes may be on fewer standbys than the group is set to require. */
   readonly notSynchronous?: string;
   /** What an operator should know, although it prevents no failover. */
@@ -45,11 +47,14 @@ export function readinessOf(group: GroupState, record: GroupRecord, isStale: boo
   if (active === undefined) return { state: 'unknown', reasons: [`${activeId} has not reported`], warnings };
   const standbys = candidates.filter((candidate) => candidate !== active);
   const successor = standbys.find((each) => (each.problem ?? whyNotReady(each, group, record)) === undefined);
-  const { notSynchronous, unready } = active.replication?.condition ?? {};
+  const { notSynchronous, refusesWrites, unready } = active.replication?.condition ?? {};
   const rival = record.replication?.rival;
   const held = rival && whyCommitsAreHeld(rival);
-  const commitsBlocked =
-    held ?? (record.replication && whyBlocked(active, standbys, record.replication)) ?? active.replication?.stall;
+  const answersAlone = active.replication?.abilities?.answersAlone === true;
+  const shortage = record.replication && whyTooFewReplicate(active, standbys, record.replication);
+  const unprotected = answersAlone ? shortage && `each write should reach ${shortage}` : undefined;
+  const waiting = answersAlone ? undefined : shortage && `each commit waits for ${shortage}`;
+  const commitsBlocked = held ?? refusesWrites ?? waiting ?? active.replication?.stall;
   const obstacles = [
     held,
     paused && `automatic failover was paused by ${paused.askedBy}`,
@@ -58,6 +63,7 @@ export function readinessOf(group: GroupState, record: GroupRecord, isStale: boo
       ? `the work of ${active.id} has not ended after its signal; a forced failover (--force) ends the wait`
       : undefined,
     notSynchronous && `a failover could lose writes: ${notSynchronous}`,
+    unprotected && 'a failover could lose writes, because they are unprotected',
     successor === undefined ? whyNoSuccessor(standbys, group, record) : active.afterLoss?.obstacle,
     ...(successor ? whyNoWrites(active, group, record) : []),
   ].filter((reason) => reason !== undefined);
@@ -73,6 +79,7 @@ export function readinessOf(group: GroupState, record: GroupRecord, isStale: boo
     state,
     reasons,
     ...(commitsBlocked && { commitsBlocked }),
+    ...(unprotected && { unprotected }),
     ...(notSynchronous && { notSynchronous }),
     warnings,
   };
@@ -105,14 +112,16 @@ function votersOf(
     });
 }
 
-function whyBlocked(active: Candidate, standbys: readonly Candidate[], record: ReplicationRecord): string | undefined {
+function whyTooFewReplicate(
+  active: Candidate,
+  standbys: readonly Candidate[],
+  record: ReplicationRecord,
+): string | undefined {
   const voters = votersOf(active, standbys, record);
   const absences = voters.flatMap(({ absence }) => absence ?? []);
   const count = active.replication?.condition?.acknowledgingCount ?? voters.length - absences.length;
   if (count >= record.synchronousCount) return undefined;
-  return [`each commit waits for ${record.synchronousCount} of the standbys, and ${count} replicate`, ...absences].join(
-    '; ',
-  );
+  return [`${record.synchronousCount} of the standbys, and ${count} replicate`, ...absences].join('; ');
 }
 
 /** Why writes would not resume, although a standby could be promoted. */
@@ -131,9 +140,10 @@ function whyNoWrites(active: Candidate, group: GroupState, record: GroupRecord):
   if (obstacle !== undefined) return [...unready, explainObstacle(obstacle, votersOf(active, standbys, replication))];
   const left = countSurvivingStandbys({ ...group, candidates }, record);
   if (left >= synchronousCount || standbys.every((each) => each.replication?.abilities?.continuesAlone)) return unready;
+  const answersAlone = standbys.every((each) => each.replication?.abilities?.answersAlone);
   return [
     ...unready,
-    `commits would wait after a failover: each requires ${synchronousCount} of the standbys, and ${left} would be left`,
+    `${answersAlone ? 'writes would be unprotected' : 'commits would wait'} after a failover: each requires ${synchronousCount} of the standbys, and ${left} would be left`,
   ];
 }
 

@@ -1,4 +1,4 @@
-import type { ActiveEnd, GroupRecord, Handover, LastActive, Transition } from './group-state.js';
+import type { ActiveEnd, CandidateReport, GroupRecord, Handover, LastActive, Transition } from './group-state.js';
 
 /** How many transitions a group remembers. */
 export const TRANSITIONS_MAX = 100;
@@ -15,12 +15,25 @@ export function steppedDown(record: GroupRecord, handover: Handover, isStopped: 
   return { ...(isStopped ? ended(record, 'stopped') : record), handover };
 }
 
-/** The record after a candidate has become active. `beganAtMs`: when it noticed that there was no active. */
+/** Returns the last moment at which the last active is known to have been at work. Every report of an outage begins there. */
+export function endOfTerm(
+  { handover, lastActive }: GroupRecord,
+  candidates: readonly CandidateReport[],
+): number | undefined {
+  if (lastActive === undefined) return undefined;
+  const lost = candidates.find(({ lostTerm }) => lostTerm?.token === lastActive.token)?.lostTerm;
+  return handover?.atMs ?? lost?.atMs ?? lastActive.aliveAtMs;
+}
+
+/** The record after a candidate has become active. `endedAtMs` is the end of the term before, if that is known. */
 export function activated(
-  { handover, lastActive, transitions }: GroupRecord,
+  { lastActive, transitions }: GroupRecord,
   active: LastActive,
-  { askedBy, beganAtMs, cause }: Pick<Transition, 'cause' | 'askedBy' | 'beganAtMs'>,
+  { askedBy, cause, endedAtMs }: Pick<Transition, 'cause' | 'askedBy'> & { readonly endedAtMs: number | undefined },
 ): GroupRecord {
+  const activeAtMs = active.sinceMs;
+  // The two times come from different hosts, whose clocks may differ a little.
+  const beganAtMs = Math.min(endedAtMs ?? activeAtMs, activeAtMs);
   const transition: Transition = {
     from: lastActive?.id,
     to: active.id,
@@ -28,8 +41,9 @@ export function activated(
     askedBy,
     oldActive: lastActive?.end,
     ...(lastActive?.id === active.id && lastActive.incarnation !== active.incarnation && { isNewProcess: true }),
-    beganAtMs: handover?.atMs ?? beganAtMs,
-    activeAtMs: active.sinceMs,
+    beganAtMs,
+    activeAtMs,
+    ...(endedAtMs !== undefined && { gapMs: activeAtMs - beganAtMs }),
   };
   return { lastActive: active, transitions: [...transitions, transition].slice(-TRANSITIONS_MAX) };
 }

@@ -16,7 +16,7 @@ import {
 import { routeInMaintenance } from '../decision/maintenance-route.js';
 import { type Readiness, readinessOf } from '../decision/readiness.js';
 import { afterLoss } from '../decision/rehearsal.js';
-import { NEW_GROUP } from '../decision/transitions.js';
+import { endOfTerm, NEW_GROUP } from '../decision/transitions.js';
 import { GroupView } from './group-view.js';
 import type { Layout } from './layout.js';
 
@@ -50,6 +50,8 @@ export interface GroupStatus {
   readonly group: string;
   /** The active candidate. Absent while no candidate is active. */
   readonly active?: Active;
+  /** While no candidate is active: when the last one stepped down, or was last known to be alive. Milliseconds since 1970. */
+  readonly vacantSinceMs?: number;
   /** All candidates, sorted by id. */
   readonly candidates: readonly Candidate[];
   /** The last 100 changes of the active, the oldest first. */
@@ -91,9 +93,11 @@ export function statusOf(group: string, { isStale, state }: GroupView): GroupSta
     isFailsafe: mayServeWithoutGrant(record.replication, state),
   };
   const { transitions } = record;
+  const vacantSinceMs = active === undefined ? endOfTerm(record, state.candidates) : undefined;
   return {
     group,
     active,
+    ...(vacantSinceMs !== undefined && { vacantSinceMs }),
     candidates,
     transitions,
     ...(paused && { paused }),
@@ -107,7 +111,7 @@ export function statusOf(group: string, { isStale, state }: GroupView): GroupSta
 function holderIn(state: GroupState): Active | undefined {
   const [active, problem] = [activeIn(state), silenceOf(state)];
   if (active === undefined) return undefined;
-  const { incarnation: _incarnation, leaseMs: _leaseMs, ...shown } = active;
+  const { aliveAtMs: _aliveAtMs, incarnation: _incarnation, leaseMs: _leaseMs, ...shown } = active;
   return { ...shown, ...(problem !== undefined && { problem }) };
 }
 
@@ -129,6 +133,7 @@ function publicPartOf(report: CandidateReport): Candidate {
     afterLoss: _afterLoss,
     hasPassedAsStandby: _hasPassed,
     isHandingOver: _isHandingOver,
+    lostTerm: _lostTerm,
     replication,
     restart: _restart,
     ...candidate
@@ -137,13 +142,16 @@ function publicPartOf(report: CandidateReport): Candidate {
   const {
     abilities: _abilities,
     condition,
+    failsafeKey: _failsafeKey,
     isCutOff: _isCutOff,
     isSlow: _isSlow,
     keepsPrimary: _keepsPrimary,
     keptToken: _keptToken,
     storedOffset: _storedOffset,
+    lastWrite: _lastWrite,
     mark: _mark,
     received: _received,
+    reload: _reload,
     watched: _watched,
     ...state
   } = replication;

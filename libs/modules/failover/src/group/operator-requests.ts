@@ -22,8 +22,9 @@ function whyNoRestart(group: string, view: GroupView, id: string): string | unde
   if (status.active.id === id) return `${id} is active; switch over instead`;
   if (target === undefined) return `${id} is not a candidate; start its agent`;
   if (abilities?.canRestart !== true) return `the driver of ${id} cannot do that; restart it by hand`;
-  // A group that may continue alone has chosen to do without its standby when that is away.
-  if (abilities.continuesAlone || whyCommitsNeed(status, id) === undefined) return undefined;
+  // Such a primary goes on answering writes while its standby is away.
+  if (abilities.continuesAlone || abilities.answersAlone === true) return undefined;
+  if (whyCommitsNeed(status, id) === undefined) return undefined;
   return `commits would wait while ${id} restarts; repair another standby first, or stop and start its agent`;
 }
 

@@ -42,6 +42,7 @@ const REPORT = objectOf({
   changedAtMs: optional(count),
   afterLoss: optional(objectOf({ obstacle: maybeText })),
   isHandingOver: optional(oneOf(true, false)),
+  lostTerm: optional(objectOf({ token: count, atMs: count })),
   replication: absent,
   reseed: absent,
   restart: absent,
@@ -58,6 +59,7 @@ const TRANSITION = objectOf({
   isNewProcess: optional(oneOf(true, false)),
   beganAtMs: count,
   activeAtMs: count,
+  gapMs: optional(count),
 });
 
 const RECORD = objectOf({
@@ -68,6 +70,7 @@ const RECORD = objectOf({
       ports: optional((value) => objectOf({})(value) && Object.values(value as object).every(count)),
       token: count,
       sinceMs: count,
+      aliveAtMs: optional(count),
       incarnation: maybeText,
       leaseMs: optional(count),
       end,

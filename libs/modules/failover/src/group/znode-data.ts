@@ -22,8 +22,9 @@ export function readCandidate(id: string, { data, stat }: GroupZnode): Candidate
   const json = parse<Partial<CandidateData>>(data);
   if (typeof json?.priority !== 'number') return undefined;
   const { changedAtMs = stat.mtimeMs, problem, ...rest } = json;
-  const { activePosition, position, received } = json.replication ?? {};
-  if (![position, activePosition, received?.position].every(isPositionOrAbsent)) return undefined;
+  const { activePosition, lastWrite, position, received, reload } = json.replication ?? {};
+  const positions = [position, activePosition, lastWrite, received?.position, reload?.position];
+  if (!positions.every(isPositionOrAbsent)) return undefined;
   const hasProblem = problem !== undefined && problem !== NEVER_PROMOTE;
   return { ...rest, ...(hasProblem && { problem }), id, priority: json.priority, changedAtMs };
 }

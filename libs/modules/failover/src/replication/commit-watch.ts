@@ -83,7 +83,11 @@ export class CommitWatch {
 
   /** Why commits are blocked, if they have been for long enough to tell an operator. */
   get stall(): string | undefined {
-    return this.#stalledFor(this.#stalls, { storage: REPORT_AFTER, standbys: REPORT_AFTER });
+    const answersAlone = this.#context.lifecycle.lossMsMax !== undefined;
+    return this.#stalledFor(answersAlone ? this.#blocks : this.#stalls, {
+      storage: REPORT_AFTER,
+      standbys: REPORT_AFTER,
+    });
   }
 
   /** Why the primary cannot commit, once that has lasted long enough to consider a successor. */

@@ -1,5 +1,5 @@
 /** A primary that answers writes without its standbys is not replaced by one that lacks many of them, whoever restarts. */
-import { expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { GROUP, ReplicaStage, SESSION_TIMEOUT_MS } from './replica-stage.fake.js';
 
 const OPTIONS = { replication: { synchronousCount: 1 }, hasLineage: true, answersAlone: true, lossMsMax: 10_000 };
@@ -29,7 +29,7 @@ it('promotes no stale standby after a restart of its agent, until an operator ac
   stopAgents(stage);
   await startAgents(stage);
   expect(stage.primaries).toEqual([]);
-  expect(JSON.stringify(await stage.status())).toContain('it lacks the writes of more than 10 s');
+  expect(JSON.stringify(await stage.status())).toContain('it lacks writes that are more than 10 s old');
   const forced = stage.failover.failover(GROUP, { to: 'b', acceptDataLoss: true });
   await stage.pass(FAILOVER_MS);
   await forced;
@@ -70,10 +70,60 @@ it.each([
   expect(stage.primaries).toEqual(['b']);
 });
 
-it('writes no record while every standby keeps up', async () => {
+it('records no floor while every standby keeps up', async () => {
   const stage = await ReplicaStage.start(OPTIONS);
   await stage.pass(2000);
-  const record = await stage.backUp();
+  const replication = async (): Promise<unknown> => JSON.parse(String(await stage.backUp())).replication;
+  const before = await replication();
   await stage.pass(20_000);
-  expect(await stage.backUp()).toEqual(record);
+  expect(await replication()).toEqual(before);
+});
+
+it.each([
+  ['promotes a standby that lacks only pings', 0, ['b']],
+  ['promotes no standby that lacks an old burst of writes', 500, []],
+])('%s', async (_name, burstMs, primaries) => {
+  const stage = await cutOffFor(burstMs);
+  stage.node('a').pings = 0;
+  await stage.pass(15_000);
+  stage.killHost('a');
+  await stage.pass(FAILOVER_MS);
+  expect(stage.primaries).toEqual(primaries);
+});
+
+describe("a stop of the primary's candidate", () => {
+  it('serves on until a standby has caught up', async () => {
+    const stage = await cutOffFor(3000);
+    stage.node('a').stopping.abort();
+    await stage.pass(500);
+    stage.node('a').isIsolated = false;
+    await stage.pass(FAILOVER_MS);
+    expect([stage.primaries, stage.missingAt('b')]).toEqual([['b'], []]);
+  });
+
+  it('leaves the group waiting for that primary if none does, and says so', async () => {
+    const stage = await cutOffFor(1000);
+    stage.node('a').stopping.abort();
+    await stage.pass(FAILOVER_MS);
+    expect(stage.primaries).toEqual([]);
+    expect((await stage.status()).candidates[0]?.obstacle).toContain('the group waits for a');
+    stage.launch('a');
+    await stage.pass(FAILOVER_MS);
+    expect([stage.primaries, stage.missingAt('a')]).toEqual([['a'], []]);
+  });
+
+  it('hands over to a standby that lacks only pings', async () => {
+    const stage = await cutOffFor(0);
+    stage.node('a').pings = 0;
+    await stage.pass(3000);
+    stage.node('a').stopping.abort();
+    await stage.pass(FAILOVER_MS);
+    expect(stage.primaries).toEqual(['b']);
+  });
+});
+
+it('calls writes without a standby unprotected, and not blocked', async () => {
+  const { readiness } = await (await cutOffFor(5000)).status();
+  expect(readiness).toMatchObject({ state: 'not-ready', unprotected: expect.stringContaining('0 replicate') });
+  expect(readiness?.commitsBlocked).toBeUndefined();
 });

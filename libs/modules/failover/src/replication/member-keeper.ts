@@ -8,8 +8,9 @@ import {
   standbysOf,
   withKnownMembers,
 } from '../database/replica-state.js';
-import type { Candidate, GroupRecord } from '../decision/group-state.js';
+import type { GroupRecord } from '../decision/group-state.js';
 import { COMMITS_HELD, rivalWithout, whyCommitsAreHeld } from '../decision/rival.js';
+import { LossFloor } from './loss-floor.js';
 import {
   haveReached,
   isAttached,
@@ -49,12 +50,17 @@ export class MemberKeeper {
     this.#primary = primary;
     this.#possible = recorded;
     const { lossMsMax } = context.lifecycle;
-    this.#lossFloor = lossMsMax === undefined ? undefined : new LossFloor(primary.id, lossMsMax);
+    this.#lossFloor = lossMsMax === undefined ? undefined : new LossFloor(lossMsMax);
   }
 
   /** All members that the record may list, and the lowest count that it may have. Both hold even if the outcome of a write is unknown. */
   get possible(): Membership {
     return this.#possible;
+  }
+
+  /** Takes the end of the primary's last write, after each inspection. */
+  noteWritten(written: ReportedPosition | undefined): void {
+    this.#lossFloor?.note(written, this.#context.nowMs);
   }
 
   /** Takes the next step, if there is one. `withoutStandbysMs` is how long commits have waited for standbys without progress. */
@@ -66,7 +72,7 @@ export class MemberKeeper {
     const recorded = record.replication;
     if (recorded === undefined) return;
     // The floor comes before a rival, because such a database cannot hold its commits.
-    const raised = this.#lossFloor?.raise(recorded, candidates, context.nowMs);
+    const raised = this.#lossFloor?.raise(recorded, candidates);
     if (raised !== undefined) {
       const isWritten = await view.writeRecord({ ...record, replication: raised }, { fence, signal });
       await view.refresh({ signal });
@@ -237,42 +243,5 @@ class LonePrimary {
     this.#applied = undefined;
     await this.#context.lifecycle.setStandbys?.(standbys, signal);
     this.#applied = JSON.stringify(standbys);
-  }
-}
-
-// A database such as Redis answers writes without its standbys, so promoting a standby that was cut off loses them. Only the primary's
-// candidate is sure to see how far that goes, because the standby's candidate may be cut off too, or restart. So while a member may be
-// behind, the primary's candidate keeps the record's `floor` at the position that it had `lossMsMax` before its last write, and
-// `../decision/eligibility.ts` promotes no standby below that.
-
-class LossFloor {
-  readonly #primaryId: string;
-  readonly #lossMsMax: number;
-  /** The positions that the primary has reported, oldest first. At most the first is more than `lossMsMax` older than the last. */
-  readonly #reports: { readonly position: ReportedPosition; readonly atMs: number }[] = [];
-
-  constructor(primaryId: string, lossMsMax: number) {
-    this.#primaryId = primaryId;
-    this.#lossMsMax = lossMsMax;
-  }
-
-  /** Returns the record with a higher floor, or `undefined` if it needs none. `nowMs` is monotonic. */
-  raise(recorded: ReplicationRecord, candidates: readonly Candidate[], nowMs: number): ReplicationRecord | undefined {
-    const positionOf = (id: string): ReportedPosition | undefined =>
-      candidates.find((each) => each.id === id)?.replication?.position;
-    const floor = this.#floorAfter(positionOf(this.#primaryId), nowMs);
-    if (comparePositions(floor, recorded.floor) <= 0) return undefined;
-    const mayBeBehind = recorded.members.some(({ id }) => comparePositions(positionOf(id), floor) < 0);
-    return mayBeBehind ? { ...recorded, floor, floorAgeMs: this.#lossMsMax } : undefined;
-  }
-
-  #floorAfter(position: ReportedPosition | undefined, nowMs: number): ReportedPosition | undefined {
-    const reports = this.#reports;
-    if (position !== undefined && comparePositions(position, reports.at(-1)?.position) > 0)
-      reports.push({ position, atMs: nowMs });
-    const index = reports.findLastIndex(({ atMs }) => reports.at(-1)!.atMs - atMs > this.#lossMsMax);
-    if (index < 0) return undefined;
-    reports.splice(0, index);
-    return reports[0]!.position;
   }
 }

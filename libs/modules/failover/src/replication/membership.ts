@@ -1,13 +1,14 @@
 /** The record may always name more members and fewer acknowledgements than the database uses, and never the opposite. */
 import type { Standbys } from '../database/lifecycle.js';
 import { comparePositions, type ReportedPosition } from '../database/position.js';
-import { type Member, type Membership, type ReplicaState, standbysOf } from '../database/replica-state.js';
+import { type Member, type Membership, type ReplicaTraits, standbysOf } from '../database/replica-state.js';
 import type { Candidate } from '../decision/group-state.js';
 
-export const memberOf = (id: string, { acknowledges, failsafeAddress }: Omit<ReplicaState, 'role'>): Member => ({
+export const memberOf = (id: string, { acknowledges, failsafeAddress, failsafeKey }: ReplicaTraits): Member => ({
   id,
   acknowledges,
   failsafeAddress,
+  failsafeKey,
 });
 
 /** Covers the writes that were acknowledged under either membership. */
@@ -62,6 +63,9 @@ export function haveReached(standbys: Standbys, candidates: readonly Candidate[]
 export const isSameMembership = (a: Membership, b: Membership): boolean => textOf(a) === textOf(b);
 
 const textOf = ({ members, synchronousCount }: Membership): string =>
-  JSON.stringify([synchronousCount, members.map((each) => [each.id, each.acknowledges, each.failsafeAddress])]);
+  JSON.stringify([
+    synchronousCount,
+    members.map((each) => [each.id, each.acknowledges, each.failsafeAddress, each.failsafeKey]),
+  ]);
 
 const byId = (a: Member, b: Member): number => (a.id < b.id ? -1 : 1);

@@ -3,6 +3,7 @@ import { describeError } from '@corral/primitives';
 import { pause, withDeadline } from '@corral/timing';
 import type { CandidateZnode } from '../candidate/candidate-znode.js';
 import type { Condition, Inspection, Lifecycle, Peer } from '../database/lifecycle.js';
+import type { ReportedPosition } from '../database/position.js';
 import {
   NO_REPLICATION,
   type ReplicaReport,
@@ -35,6 +36,7 @@ export class ReplicaContext {
 
   #sessionTimeoutMs = 0;
   #progress: ReplicaProgress = { role: 'starting' };
+  #lastWrite: ReportedPosition | undefined;
 
   /** The session timeout that was granted last. It is remembered, because the client reports 0 between sessions. */
   get sessionTimeoutMs(): number {
@@ -136,7 +138,13 @@ export class ReplicaContext {
 
   report(progress: ReplicaProgress): void {
     this.#progress = progress;
-    this.znode.update({ replication: { ...progress, ...this.replication.traits } });
+    this.znode.update({ replication: { ...progress, lastWrite: this.#lastWrite, ...this.replication.traits } });
+  }
+
+  /** Adds the last write of a failed primary to every report, or removes it. */
+  reportLastWrite(position: ReportedPosition | undefined): void {
+    this.#lastWrite = position;
+    this.report(this.#progress);
   }
 
   log(level: 'info' | 'warn' | 'error', message: string, fields: Record<string, string | number | undefined>): void {

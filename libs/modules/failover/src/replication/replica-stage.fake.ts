@@ -68,6 +68,8 @@ export class FakeNode {
   stuckAt: number | undefined;
   /** The length of its log when it last acknowledged a write. */
   committed = 0;
+  /** While this is set, the primary gets no writes, and its offset grows only with these pings. */
+  pings: number | undefined;
   promoteMs = 20;
   promoteError: string | undefined;
   client!: Client;
@@ -256,7 +258,8 @@ export class ReplicaStage {
         if (this.options.hasWatchdog === true && this.ensemble.timers.nowMs() >= node.leaseUntilMs)
           node.isPrimary = false;
         const isWaiting = node.isDiskHung || (node.isDiskSlow && passedMs % (10 * TICK_MS) !== 0);
-        if (node.isPrimary && node.isUp && !isWaiting) this.#write(node);
+        if (node.pings !== undefined) node.pings += 1;
+        else if (node.isPrimary && node.isUp && !isWaiting) this.#write(node);
       }
     }
   }
@@ -292,7 +295,8 @@ export class ReplicaStage {
 
   #lifecycle(node: FakeNode): Lifecycle {
     const { timers } = node.client.lifetime;
-    const position = () => ({ timeline: node.timeline, offset: BASE + BigInt(node.log.length) });
+    const position = () => ({ timeline: node.timeline, offset: BASE + BigInt(node.log.length + (node.pings ?? 0)) });
+    const written = () => (node.pings === undefined ? {} : { writtenOffset: BASE + BigInt(node.log.length) });
     const step = async (signal: AbortSignal, change: Partial<FakeNode>, durationMs = 20): Promise<void> => {
       await pause(timers, durationMs, signal);
       if (!node.isUp) throw new Error('the database is down');
@@ -377,7 +381,7 @@ export class ReplicaStage {
         await step(signal, this.options.sabotage === 'detach keeps replicating' ? {} : { upstream: undefined });
         onReceived?.(position().offset);
         while (node.stuckAt !== undefined || node.isDiskHung) await step(signal, {}, TICK_MS);
-        return node.timeline === 0 && node.log.length === 0 ? 'unknown' : { ...position(), ...lineage() };
+        return node.timeline === 0 && node.log.length === 0 ? 'unknown' : { ...position(), ...lineage(), ...written() };
       },
       follow: ({ id, timeline }, signal) => step(signal, { upstream: `${id} ${timeline ?? 0}` }),
       setStandbys: (standbys, signal) => step(signal, { standbys }),
@@ -386,6 +390,7 @@ export class ReplicaStage {
         if (!node.isUp || node.isPrimary !== (role === 'primary')) throw new Error(`the database is no ${role}`);
         return {
           position: node.timeline === 0 ? undefined : position(),
+          ...written(),
           isStreaming: isStreaming() || (node.hidesLostLink && node.upstream !== undefined),
           receivedOffset: node.isPrimary ? undefined : position().offset,
           storageProblem: node.isDiskFull ? 'its disk is full' : undefined,

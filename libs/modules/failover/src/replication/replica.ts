@@ -6,7 +6,8 @@ import type { ManagedDatabase } from '../candidate/managed-database.js';
 import type { FailsafeRequest } from '../database/lifecycle.js';
 import { comparePositions, type ReportedPosition } from '../database/position.js';
 import { NO_REPLICATION, type ReplicationRecord } from '../database/replica-state.js';
-import type { GroupRecord } from '../decision/group-state.js';
+import { whyNoTarget } from '../decision/eligibility.js';
+import type { GroupRecord, GroupState } from '../decision/group-state.js';
 import type { CrashNote } from './crash-note.js';
 import { readCrashNote, takeOverFromCrash } from './crash-takeover.js';
 import { planPromotion } from './plan-promotion.js';
@@ -21,6 +22,8 @@ const CONFIRMATIONS_PER_TIMEOUT = { primary: 16, standby: 6 };
 const PROMOTION_RETRY_MS = 5000;
 const NOT_READY_MS = 50;
 const CRASH_POLL_MS = 200;
+/** Standbys that lack the last writes of a crashed primary wait this many inspection timeouts for its restart. */
+const RESTART_TIMEOUTS = 3;
 
 /** Manages the database of a candidate with a life cycle. The database is a standby, except during a `Tenure`, when it is the primary. */
 export class Replica implements ManagedDatabase {
@@ -37,6 +40,7 @@ export class Replica implements ManagedDatabase {
   #leaving: { readonly demoteAtMs?: number } | undefined;
   /** While this is set, the database is left alone, because it may be a primary for which the group is about to be reserved. */
   #crashNote: CrashNote | undefined;
+  #returnTimer: unknown;
   onFailure: (() => void) | undefined;
 
   constructor(context: ReplicaContext, stopping: AbortSignal) {
@@ -75,6 +79,10 @@ export class Replica implements ManagedDatabase {
     return this.#tenure?.isServing === true || this.#standby.isSeenAsPrimary;
   }
 
+  get hasKeptServing(): boolean {
+    return this.#tenure?.isServing === true || this.#tenure?.isAdoption === true;
+  }
+
   get isLettingGo(): boolean {
     return this.#leaving?.demoteAtMs !== undefined || this.#context.isInMaintenance;
   }
@@ -109,6 +117,10 @@ export class Replica implements ManagedDatabase {
 
   confirmPrimary(request: FailsafeRequest): boolean {
     return this.#standby.confirm(request);
+  }
+
+  failsafeKeyOf(id: string): string | undefined {
+    return this.#context.recorded?.members.find((member) => member.id === id)?.failsafeKey;
   }
 
   readonly #reconcile = (): void => {
@@ -179,12 +191,24 @@ export class Replica implements ManagedDatabase {
       const error = describeError(tenure.failed.reason);
       context.log('error', 'the primary has failed', { error });
       context.znode.update({ databaseProblem: error });
+      if (context.lifecycle.lossMsMax !== undefined) this.#expectReturn(tenure.written);
       // With its unacknowledged commits, a stalled primary is the most advanced candidate, and would be promoted again.
       if (tenure.failed.reason instanceof StalledError) this.#standAside(error);
       this.#retire(false).catch(() => undefined);
       this.onFailure?.();
     });
     return true;
+  }
+
+  /** Tells the group for a while which write a successor would have to have. Without a position, that ends at once. */
+  #expectReturn(lastWrite: ReportedPosition | undefined): void {
+    const context = this.#context;
+    const { timers } = context.client.lifetime;
+    timers.clearTimeout(this.#returnTimer);
+    context.reportLastWrite(lastWrite);
+    if (lastWrite === undefined) return;
+    const waitMs = RESTART_TIMEOUTS * context.inspectTimeoutMs;
+    this.#returnTimer = timers.setTimeout(() => context.reportLastWrite(undefined), waitMs);
   }
 
   #reportFailedPromotion(error: string): void {
@@ -204,15 +228,39 @@ export class Replica implements ManagedDatabase {
 
   announced(): void {
     this.#tenure?.serve();
+    this.#expectReturn(undefined);
     this.#standby.isSeenAsPrimary = false;
   }
 
   hasCaughtUp(id: string | undefined): boolean {
     if (id === undefined) this.#catchUp = undefined;
-    else if (this.#catchUp?.id !== id) this.#catchUp = { id, position: this.#tenure?.position };
+    else if (this.#catchUp?.id !== id) this.#catchUp = { id, position: this.#tenure?.written };
     const report = this.#context.view.state.candidates.find((candidate) => candidate.id === id)?.replication;
     if (report === undefined) return true;
     return report.role === 'standby' && comparePositions(report.position, this.#catchUp?.position) >= 0;
+  }
+
+  awaitSuccessor(signal: AbortSignal): Promise<void> | undefined {
+    const context = this.#context;
+    const { lifecycle, recorded, sessionTimeoutMs, settings, view } = context;
+    const tenure = this.#tenure;
+    const areWritesOnStandbys = lifecycle.lossMsMax === undefined && (recorded?.synchronousCount ?? 0) > 0;
+    if (tenure?.isServing !== true || view.isStale || areWritesOnStandbys) return undefined;
+    const goal = tenure.written;
+    const isOver = ({ candidates, record }: GroupState): boolean => {
+      if (record === 'damaged') return true;
+      const targets = candidates.filter((each) => each.id !== settings.id && whyNoTarget(each, record) === undefined);
+      const hasAll = targets.some(
+        ({ replication }) => !replication || comparePositions(replication.position, goal) >= 0,
+      );
+      return hasAll || targets.length === 0;
+    };
+    if (isOver(view.state)) return undefined;
+    return context
+      .bounded(sessionTimeoutMs, signal, (limit) => view.until(isOver, limit))
+      .catch(() => {
+        if (!signal.aborted) context.log('warn', 'no standby has caught up; the group will wait for this server', {});
+      });
   }
 
   async release({ signal }: Grant, isGraceful: boolean): Promise<void> {
@@ -275,6 +323,7 @@ export class Replica implements ManagedDatabase {
   async close(): Promise<void> {
     await this.#retire(true).catch(() => undefined);
     this.#closed.abort();
+    this.#context.client.lifetime.timers.clearTimeout(this.#returnTimer);
     await this.#standby.stop();
     if (this.#leaving !== undefined && this.#leaving.demoteAtMs === undefined)
       await this.#context.lifecycle.letGo?.({});

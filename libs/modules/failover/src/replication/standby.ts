@@ -1,6 +1,6 @@
 import { describeError, ELECTIONS_UNSEEN_MAX, epochOf, type Zxid } from '@corral/primitives';
 import { keepTrying, type RetryPolicy } from '@corral/timing';
-import type { Condition, FailsafeRequest, Holdings, Inspection, Upstream } from '../database/lifecycle.js';
+import type { Condition, FailsafeRequest, Holdings, Inspection, Reload, Upstream } from '../database/lifecycle.js';
 import { reported, type ReportedPosition } from '../database/position.js';
 import type { ReplicaReport, ReplicaRole } from '../database/replica-state.js';
 import { activeIn, type GroupRecord } from '../decision/group-state.js';
@@ -29,6 +29,13 @@ const EQUAL_POSITION: Holdings = { timeline: 0, offset: 0n };
 const UNRELATED_PRIMARY =
   'it is a primary with data of its own, and has never been a member of this group. If that is the right data, stop all agents, delete the group, ' +
   'empty the other servers and start this agent first; otherwise empty this server';
+
+/** What a standby has learned while it detached, besides its holdings. */
+interface Detachment {
+  readonly isAdoptable: boolean;
+  readonly received: ReplicaReport['received'];
+  readonly reload: Reload | undefined;
+}
 
 /** Keeps a database that is not the primary following the active, and detaches it while there is none. */
 export class Standby {
@@ -319,15 +326,16 @@ export class Standby {
       timers.clearTimeout(overdue);
       timers.clearTimeout(slow);
     }
+    const reload = typeof holdings === 'string' ? await lifecycle.describeReload?.(signal) : undefined;
     signal.throwIfAborted();
-    this.#answer(token, holdings, isAdoptable, received);
+    this.#answer(token, holdings, { isAdoptable, received, reload });
     for (;;) {
       await context.pause(REPORT_INTERVAL_MS, signal);
       await context.inspect(isAdoptable ? 'primary' : 'standby', signal);
     }
   }
 
-  #answer(token: number, holdings: Holdings, isAdoptable: boolean, received: ReplicaReport['received']): void {
+  #answer(token: number, holdings: Holdings, { isAdoptable, received, reload }: Detachment): void {
     const context = this.#context;
     const holding = typeof holdings === 'string' ? undefined : holdings;
     const mark = holdings === 'unknown' ? undefined : context.lifecycle.memory?.read();
@@ -335,6 +343,9 @@ export class Standby {
     // A server that has not joined the group is never promoted automatically. Its claim ignores the record, so that it delays no member.
     const record = this.#isKnown ? context.recorded : undefined;
     const { outdated, position, stray } = holding === undefined ? {} : claimOf(holding, mark, record, isRestored);
+    // Files from before a promotion that the record does not know say nothing about the group's present history.
+    const remembered = context.lifecycle.memory?.read();
+    const isOfRecord = record !== undefined && (remembered === undefined || standingOf(remembered, record) === 'known');
     const answer = {
       position,
       mark: this.#isKnown || token === 0 ? mark : undefined,
@@ -350,6 +361,7 @@ export class Standby {
       keptToken: this.#delay.keptToken,
       received,
       isComplete: holdings === 'complete' || undefined,
+      reload: isOfRecord ? reload && { ...reload, position: reload.position && reported(reload.position) } : undefined,
       activePosition: this.#activePosition,
       outdatedRecord: outdated ?? (isRestored ? 'the ensemble was restored from a backup' : undefined),
       condition: this.#condition?.unready === undefined ? undefined : { unready: this.#condition.unready },

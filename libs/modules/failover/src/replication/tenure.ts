@@ -2,8 +2,14 @@ import type { Fence, SessionId } from '@corral/client';
 import { describeError } from '@corral/primitives';
 import { keepTrying, linkSignals, onAbort, type RetryPolicy, withDeadline } from '@corral/timing';
 import type { Condition, Inspection, LeaseTerms, Promotion } from '../database/lifecycle.js';
-import { comparePositions, reported, type ReportedPosition } from '../database/position.js';
-import { countRequiredReplies, type ReplicationRecord, reservationIn, standbysOf } from '../database/replica-state.js';
+import { comparePositions, endOfWrites, reported, type ReportedPosition } from '../database/position.js';
+import {
+  countRequiredReplies,
+  type Member,
+  type ReplicationRecord,
+  reservationIn,
+  standbysOf,
+} from '../database/replica-state.js';
 import type { PrimaryTrouble } from '../decision/decide-stop.js';
 import { COMMITS_HELD } from '../decision/rival.js';
 import { CommitWatch } from './commit-watch.js';
@@ -57,7 +63,10 @@ export class Tenure {
   #keeper: MemberKeeper | undefined;
   #keeping: Promise<void> | undefined;
   #position: ReportedPosition | undefined;
+  #written: ReportedPosition | undefined;
   #condition: Condition | undefined;
+  /** For each member, how many requests for a failsafe promise in a row have failed. */
+  #failedPromises = new Map<string, number>();
   readonly #plan: PromotionPlan;
   /** Whether this tenure may demote the database. A primary whose adoption has failed is left as it was found. */
   #isInCharge: boolean;
@@ -108,6 +117,10 @@ export class Tenure {
     return this.#keeper !== undefined && this.#lease.isValid && !this.failed.aborted && !this.#duties.signal.aborted;
   }
 
+  get isAdoption(): boolean {
+    return this.#plan.isAdoption;
+  }
+
   get isHeldOver(): boolean {
     return this.#grant === undefined;
   }
@@ -123,6 +136,17 @@ export class Tenure {
 
   get position(): ReportedPosition | undefined {
     return this.#position;
+  }
+
+  /** The end of the last write, as of the last inspection. A standby that has reached it lacks nothing. */
+  get written(): ReportedPosition | undefined {
+    return this.#written;
+  }
+
+  #notePosition({ position, writtenOffset }: Inspection): void {
+    this.#position = position && reported(position);
+    this.#written = position && endOfWrites(position, writtenOffset);
+    this.#keeper?.noteWritten(this.#written);
   }
 
   /** The replication record that the candidate writes when it announces itself. It is absent until the promotion has succeeded. */
@@ -190,7 +214,7 @@ export class Tenure {
       release();
     }
     const { history, position, system } = inspection;
-    this.#position = position && reported(position);
+    this.#notePosition(inspection);
     const timeline = position?.timeline ?? promotion.timeline;
     // A database may choose a higher number than it was given.
     const begun = recorded.begun?.map((mark) => (mark.timeline === promotion.timeline ? { ...mark, timeline } : mark));
@@ -288,9 +312,23 @@ export class Tenure {
         : 'the primary continues alone, so its writes are unprotected until a standby has caught up';
     const short = isShort ? reason : undefined;
     const before = this.#condition && JSON.stringify({ ...this.#condition, notes: undefined });
-    this.#condition = { ...condition, notSynchronous: condition.notSynchronous ?? short };
+    const warnings = [...(condition.warnings ?? []), ...this.#failsafeWarnings];
+    this.#condition = {
+      ...condition,
+      notSynchronous: condition.notSynchronous ?? short,
+      ...(warnings.length > 0 && { warnings }),
+    };
     // A change of `notes` alone causes no report, because the notes change all the time. They go out with the next report of the position.
     if (JSON.stringify({ ...this.#condition, notes: undefined }) !== before) this.#report();
+  }
+
+  /** A standby that replicates, but whose candidate gives no promises, usually has a closed port or another secret. */
+  get #failsafeWarnings(): string[] {
+    return this.#context.view.state.candidates.flatMap(({ id, replication }) => {
+      const isSilent = (this.#failedPromises.get(id) ?? 0) > 2 * PROMISES_PER_TIMEOUT;
+      if (!isSilent || replication?.role !== 'standby' || replication.failsafeAddress === undefined) return [];
+      return `failsafe mode gets no answer from ${id} at ${replication.failsafeAddress}; open that port, and compare the failsafe settings of the agents`;
+    });
   }
 
   async #monitor(signal: AbortSignal): Promise<void> {
@@ -302,7 +340,7 @@ export class Tenure {
         const askedAtMs = context.nowMs;
         const inspection = await context.inspect('primary', signal);
         this.#renewByReplies(inspection, askedAtMs);
-        this.#position = inspection.position && reported(inspection.position);
+        this.#notePosition(inspection);
         this.#commits.note(inspection, this.#condition);
         const { blockage } = this.#commits;
         // Without a grant, the standbys decide, because a primary that stepped down could not tell them.
@@ -329,16 +367,17 @@ export class Tenure {
     const request = { id: settings.id, timeline, durationMs: Math.floor(PROMISE_SHARE * sessionTimeoutMs) };
     const deadline = { timeoutMs: request.durationMs / 2, timers: client.lifetime.timers };
     const peers = possible.members.filter(({ id }) => id !== settings.id);
+    const failed = new Map(peers.map(({ id }) => [id, 1 + (this.#failedPromises.get(id) ?? 0)]));
+    this.#failedPromises = failed;
+    const ask = async ({ failsafeAddress: address, id }: Member, signal: AbortSignal): Promise<boolean> => {
+      const isPromised = address !== undefined && (await replication.failsafe?.ask({ id, address }, request, signal));
+      if (isPromised === true) failed.delete(id);
+      return isPromised === true;
+    };
     const answers = await withDeadline(deadline, (signal) =>
-      Promise.all(
-        peers.map(
-          async ({ failsafeAddress: address, id }) =>
-            address !== undefined && replication.failsafe?.ask({ id, address }, request, signal),
-        ),
-      ),
+      Promise.all(peers.map((peer) => ask(peer, signal).catch(() => false))),
     );
-    if (answers.every((answer) => answer === true))
-      this.#extendExclusively(sentMs + (1 - SAFETY_MARGIN) * request.durationMs);
+    if (answers.every(Boolean)) this.#extendExclusively(sentMs + (1 - SAFETY_MARGIN) * request.durationMs);
   }
 
   /** Ends the tenure, and leaves the database running. */
@@ -364,7 +403,7 @@ export class Tenure {
         return await context.bounded(settings.stopTimeoutMs, this.#lease.lapsed, async (signal) => {
           await lifecycle.demote({ isGraceful }, signal);
           const holdings = await lifecycle.detach?.(signal);
-          return typeof holdings === 'object' ? reported(holdings) : undefined;
+          return typeof holdings === 'object' ? endOfWrites(holdings, holdings.writtenOffset) : undefined;
         });
       }
     } catch (error) {

@@ -96,9 +96,10 @@ export class Problems {
     if (active === undefined) return critical('no candidate is active');
     // A program that elects one worker often runs without a standby on purpose.
     if (replication === undefined || readiness === undefined) return undefined;
-    const { commitsBlocked, notSynchronous, reasons, state } = readiness;
+    const { commitsBlocked, notSynchronous, reasons, state, unprotected } = readiness;
     if (commitsBlocked !== undefined) return critical(`commits are blocked: ${commitsBlocked}`);
     if (notSynchronous !== undefined) return critical(`acknowledged writes are at risk: ${notSynchronous}`);
+    if (unprotected !== undefined) return { text: `writes are unprotected: ${unprotected}`, isCritical: false };
     if (state !== 'not-ready') return undefined;
     return { text: `not ready to fail over: ${reasons.join('; ')}`, isCritical: false };
   }

@@ -300,12 +300,12 @@ export class PeerProbes {
     probe.dueAtMs = Infinity;
     try {
       const address = addressOf(peer);
-      const ask = (conninfo: string, sql: string): Promise<string> =>
-        limitAfterLookup(address, { timeoutMs: PROBE_MS_MAX }, (limit) =>
-          connections.askMember(conninfo, [sql], limit),
-        );
-      await ask(connections.conninfo(address), 'select');
-      await ask(connections.conninfo(address, { replication: 'true' }), 'IDENTIFY_SYSTEM');
+      const limited = (ask: (limit: AbortSignal) => Promise<string>): Promise<string> =>
+        limitAfterLookup(address, { timeoutMs: PROBE_MS_MAX }, ask);
+      // A standby joins a primary whose connections are all taken, so the probe must not fail on one.
+      await limited((limit) => connections.askPrimary(connections.conninfo(address), ['select'], limit));
+      const replication = connections.conninfo(address, { replication: 'true' });
+      await limited((limit) => connections.askMember(replication, ['IDENTIFY_SYSTEM'], limit));
       Object.assign(probe, { problem: undefined, failures: 0 });
     } catch (error) {
       probe.failures += 1;

@@ -150,7 +150,10 @@ function adoptionFindings(
   if (configFile !== undefined)
     add('change', 'the agent starts Redis whenever it is not running; disable any other service that does');
   if (info.isPrimary)
-    add('change', `as the primary it gets an ACL user ${USER_PREFIX}ID for each standby, in memory only`);
+    add(
+      'change',
+      `as the primary it gets an ACL user ${USER_PREFIX}ID for each standby, and repl-backlog-ttl 0, in memory only`,
+    );
   else if (info.upstream !== NOWHERE)
     add('change', `masteruser becomes ${USER_PREFIX}${id}, and the replica reconnects once without a new copy`);
   if (info.isPrimary && info.replicas.length > 0)

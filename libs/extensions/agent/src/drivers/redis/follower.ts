@@ -26,6 +26,8 @@ export class Follower {
   readonly #server: RedisServer;
   readonly #users: StandbyUsers;
   readonly #context: DriverContext;
+  /** The process that `restart` has started, and the replication id and offset that the server had before. */
+  #restarted: Pick<RedisInfo, 'runId' | 'replicationId' | 'offset'> | undefined;
 
   constructor(server: RedisServer, users: StandbyUsers, context: DriverContext) {
     this.#server = server;
@@ -48,7 +50,10 @@ export class Follower {
       if (mayHaveDiverged(own, primary)) checkMayOverwrite(active, this.#context.onDiverged);
       own = await server.detach(signal);
     }
-    if (mayHaveDiverged(own, primary)) await this.#setAside(active, signal);
+    // An append-only file has no replication id, but a restart adds no data, so the former id still describes the data.
+    const data = this.#restarted?.runId === own.runId ? { ...own, ...this.#restarted } : own;
+    this.#restarted = undefined;
+    if (mayHaveDiverged(data, primary)) await this.#setAside(active, signal);
     server.file.record(following(server.file.lineage, own, primary, { timeline: active.timeline ?? 0, upstream }));
   }
 
@@ -65,6 +70,15 @@ export class Follower {
       if (!isAdmitted) throw new Error(`${active.id} has not admitted this standby`);
       await this.#logIn(upstreamOf(active), signal);
     } else await server.replicate(upstreamOf(active), signal);
+  }
+
+  /** Restarts a replica, which then waits for `rejoin`. */
+  async restart(signal: AbortSignal): Promise<void> {
+    const server = this.#server;
+    await server.checkRestart(signal);
+    const { offset, replicationId } = await server.detach(signal);
+    const { runId } = await server.restart(signal);
+    this.#restarted = { runId, replicationId, offset };
   }
 
   /** Replaces the data with a full copy from the active. Redis keeps its old data until the whole copy has arrived. */

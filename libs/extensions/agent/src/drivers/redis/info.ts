@@ -31,10 +31,14 @@ export interface RedisInfo {
   /** The offset that each online replica has acknowledged, and how many seconds ago it did. */
   readonly replicas: readonly { readonly offset: bigint; readonly lagS: number }[];
   readonly hasKeys: boolean;
+  /** A text that changes with every write and every snapshot. Unlike the offset, it does not change with a ping. */
+  readonly writeMark: string;
   readonly isCluster: boolean;
   readonly isAofOn: boolean;
   /** Whether a rewrite of the append-only file is running, is due, or has failed. */
   readonly isAofPending: boolean;
+  /** Whether the server holds writes back from its append-only file, because it is waiting for the disk. */
+  readonly isAofBehind: boolean;
   readonly hasAofFailed: boolean;
   readonly hasSaveFailed: boolean;
   readonly configFile: string;
@@ -44,6 +48,12 @@ export interface RedisInfo {
   /** One more than the number of the highest database with keys. */
   readonly databasesInUse: number;
 }
+
+/** A replica acknowledges every second. */
+const ACKNOWLEDGEMENT_LAG_S_MAX = 3;
+
+export const countAcknowledging = ({ replicas }: RedisInfo): number =>
+  replicas.filter(({ lagS }) => lagS <= ACKNOWLEDGEMENT_LAG_S_MAX).length;
 
 export function parseInfo(text: string): RedisInfo {
   const fields = new Map([...text.matchAll(/^(\w+):(.*?)\r?$/gm)].map(([, name = '', value = '']) => [name, value]));
@@ -69,12 +79,14 @@ export function parseInfo(text: string): RedisInfo {
       lagS: Number(lag),
     })),
     hasKeys: /^db\d+:keys=/m.test(text),
+    writeMark: ['rdb_changes_since_last_save', 'rdb_last_save_time', 'rdb_saves'].map(get).join(' '),
     isCluster: get('cluster_enabled') === '1',
     isAofOn: get('aof_enabled') === '1',
     isAofPending:
       get('aof_rewrite_in_progress') === '1' ||
       get('aof_rewrite_scheduled') === '1' ||
       get('aof_last_bgrewrite_status') === 'err',
+    isAofBehind: Number(get('aof_buffer_length')) > 0 && Number(get('aof_pending_bio_fsync')) > 0,
     hasAofFailed: get('aof_last_write_status') === 'err',
     hasSaveFailed: get('rdb_last_bgsave_status') === 'err',
     configFile: get('config_file'),

@@ -1,5 +1,5 @@
 /** Redis has a replication id and an offset, but no timeline, and a restart loses or rolls back both. The agent keeps what is missing in a file. */
-import type { Holdings } from '@corral/failover';
+import type { Holdings, Reload } from '@corral/failover';
 import { AgentSetupError, readIfExists, writeDurably } from '@corral/run';
 import { NOWHERE, type RedisInfo } from './info.js';
 
@@ -24,6 +24,12 @@ export interface Lineage {
   readonly stray?: { readonly runId: string; readonly forkOffset: string };
   /** Set while it is the last primary, if its append-only file has every write. */
   readonly durable?: { readonly hasKeys: boolean };
+  /** Set while its append-only file holds this lineage, except perhaps for the last writes. */
+  readonly logged?: { readonly hasKeys: boolean };
+  /** How far that file is known to reach. It is recorded when a primary ends, and not with every write. */
+  readonly loggedOffset?: string;
+  /** Set while it is the last primary and no replica acknowledges: the end of the last write that a replica may have confirmed. */
+  readonly aloneSinceOffset?: string;
 }
 
 /** The lineage after what has happened to the server since it was last seen. */
@@ -32,7 +38,7 @@ export function observed(lineage: Lineage, info: RedisInfo): Lineage {
   const { next, runId } = lineage;
   if (runId !== info.runId && next?.runId !== info.runId) {
     // It has restarted. A copy from another server replaces its append-only file.
-    return info.isLinkUp ? { ...lineage, durable: undefined } : lineage;
+    return info.isLinkUp ? { ...lineage, durable: undefined, streamId: undefined } : lineage;
   }
   if (hasStrayed(lineage, info)) return strayed(lineage, info);
   return advanced({ ...lineage, streamId: info.replicationId }, info);
@@ -105,6 +111,32 @@ export function holdingsOf(lineage: Lineage | undefined, info: RedisInfo): Holdi
   return lineage.durable !== undefined && info.isAofOn && (info.hasKeys || !lineage.durable.hasKeys)
     ? 'complete'
     : 'unknown';
+}
+
+/** What a server without a position has read from its files. `loggedOffset` is how far the agent has seen its append-only file reach. */
+export function reloadOf(lineage: Lineage | undefined, info: RedisInfo, loggedOffset?: bigint): Reload | undefined {
+  // Without a `streamId`, the server was changed by hand, and its data may come from anywhere.
+  if (lineage?.streamId === undefined) return undefined;
+  const { aloneSinceOffset, logged, timeline } = lineage;
+  if (info.isAofOn && logged !== undefined) {
+    if (logged.hasKeys && !info.hasKeys) return undefined;
+    const offset = loggedOffset ?? (lineage.loggedOffset === undefined ? undefined : BigInt(lineage.loggedOffset));
+    const position = offset === undefined ? undefined : { timeline, offset };
+    return { source: 'log', position, isAheadOfStandbys: aloneSinceOffset !== undefined };
+  }
+  const offset = snapshotOffsetOf(lineage, info);
+  if (offset === undefined && !info.hasKeys) return undefined;
+  // A primary whose offset was 0 when it became alone has never had a replica.
+  const isAheadOfStandbys = aloneSinceOffset !== undefined && (offset ?? 0n) >= BigInt(aloneSinceOffset);
+  return { source: 'snapshot', position: offset === undefined ? undefined : { timeline, offset }, isAheadOfStandbys };
+}
+
+/** A snapshot has the replication id and the offset at which it was taken. A server that starts as a primary keeps them as its former ones. */
+function snapshotOffsetOf({ next, streamId, timeline }: Lineage, info: RedisInfo): bigint | undefined {
+  // A replica that has not reached the next timeline already has that timeline's id.
+  if (next !== undefined && next.timeline !== timeline) return undefined;
+  if (info.replicationId === streamId) return info.offset;
+  return info.formerId === streamId ? info.forkOffset : undefined;
 }
 
 /** Whether following the primary could drop data that it does not have. */

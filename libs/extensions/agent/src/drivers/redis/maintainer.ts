@@ -5,7 +5,7 @@ import { DiskProbe } from '../../tools/storage.js';
 import type { Follower } from './follower.js';
 import { DENIED, Probe } from './probe.js';
 import { SETTINGS, type Settings } from './profile.js';
-import { acknowledgementsOf, ownFindings, refusalFindings } from './readiness.js';
+import { acknowledgementsOf, ownFindings, whyWritesAreRefused } from './readiness.js';
 import { isDenied } from './redis-cli.js';
 import type { RedisServer } from './server.js';
 import type { StandbyUsers } from './standby-users.js';
@@ -66,8 +66,9 @@ export class Maintainer {
     const clients = await server.cli.lines(['CLIENT', 'LIST', 'TYPE', 'replica'], signal);
     const { acknowledgingCount, notSynchronous } = acknowledgementsOf(info, clients);
     return {
-      ...conditionOf([...refusalFindings({ info, settings }), ...ownFindings({ info, settings }), ...probed]),
+      ...conditionOf([...ownFindings({ info, settings }), ...probed]),
       acknowledgingCount,
+      refusesWrites: whyWritesAreRefused({ info, settings }),
       notSynchronous: context.synchronousCount > 0 ? notSynchronous : undefined,
     };
   }

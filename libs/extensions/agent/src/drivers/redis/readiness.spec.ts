@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { parseInfo, type RedisInfo } from './info.js';
 import { type Profile, SETTINGS, type Settings } from './profile.js';
-import { acknowledgementsOf, compare, ownFindings, refusalFindings, tlsFindings } from './readiness.js';
+import { acknowledgementsOf, compare, ownFindings, tlsFindings, whyWritesAreRefused } from './readiness.js';
 import { areAdmitted, parseUsers, rulesFor } from './standby-users.js';
 
 const INFO =
@@ -102,7 +102,8 @@ it.each([
   ['1', 10, 0],
   ['1', 11, 1],
   ['0', 11, 0],
-])('with min-replicas-to-write %s and a lag of %d s, warns %d times of refused writes', (count, lagS, warnings) => {
+])('with min-replicas-to-write %s and a lag of %d s, gives %d reasons for refused writes', (count, lagS, reasons) => {
   const settings = { 'min-replicas-to-write': count, 'min-replicas-max-lag': '10' };
-  expect(refusalFindings(profile(settings, [], { replicas: [{ offset: 0n, lagS }] }))).toHaveLength(warnings);
+  const reason = whyWritesAreRefused(profile(settings, [], { replicas: [{ offset: 0n, lagS }] }));
+  expect(Number(reason !== undefined)).toBe(reasons);
 });

@@ -4,12 +4,9 @@
  */
 import type { Condition } from '@corral/failover';
 import type { Finding } from '../../findings.js';
-import type { RedisInfo } from './info.js';
+import { countAcknowledging, type RedisInfo } from './info.js';
 import type { Profile, Settings } from './profile.js';
 import { hashesOf, USER_PREFIX } from './standby-users.js';
-
-/** A replica acknowledges every second. */
-const ACKNOWLEDGEMENT_LAG_S_MAX = 3;
 
 /** Each limit, and what the primary needs of it now. */
 const LIMITS = [
@@ -45,12 +42,10 @@ export function ownFindings({ info, settings }: Omit<Profile, 'users'>, survivor
  * Reports a primary that refuses writes for lack of replicas. It went on answering writes for `min-replicas-max-lag` after they had
  * stopped receiving, so a failover would lose those, and only an operator may choose that.
  */
-export function refusalFindings({ info, settings }: Omit<Profile, 'users'>): Finding[] {
+export function whyWritesAreRefused({ info, settings }: Omit<Profile, 'users'>): string | undefined {
   const good = info.replicas.filter(({ lagS }) => lagS <= Number(settings['min-replicas-max-lag']));
-  if (good.length >= requiredReplicasOf(settings)) return [];
-  const text =
-    'it refuses every write, because it has fewer replicas than min-replicas-to-write; repair their links, lower that setting, or force a failover that accepts the loss of the writes that the replicas lack';
-  return [{ kind: 'warning', text }];
+  if (good.length >= requiredReplicasOf(settings)) return undefined;
+  return 'the primary refuses every write, because it has fewer replicas than min-replicas-to-write; repair their links, lower that setting, or force a failover that accepts the loss of the writes that the replicas lack';
 }
 
 /** Redis uses `tls-replication` only as a replica, so a primary may never have needed it. `port` is where the agent reaches the server. */
@@ -100,14 +95,13 @@ function canLogIn(onPrimary: readonly string[], here: readonly string[] = []): b
 
 /** Reports which replicas `WAIT` counts on a primary. `clients` are the lines of `CLIENT LIST TYPE replica`. */
 export function acknowledgementsOf(
-  { replicas }: RedisInfo,
+  info: RedisInfo,
   clients: readonly string[],
 ): Pick<Condition, 'acknowledgingCount' | 'notSynchronous'> {
   // A connection that only takes a snapshot has sent no acknowledgement.
   const links = clients.filter((line) => line.includes(' cmd=replconf'));
   const strangers = links.filter((line) => !line.includes(` user=${USER_PREFIX}`));
-  const freshCount = replicas.filter(({ lagS }) => lagS <= ACKNOWLEDGEMENT_LAG_S_MAX).length;
-  const acknowledgingCount = Math.min(freshCount, clients.length - strangers.length);
+  const acknowledgingCount = Math.min(countAcknowledging(info), clients.length - strangers.length);
   if (strangers.length === 0) return { acknowledgingCount };
   const hosts = [...new Set(strangers.map((line) => / addr=(\S+):\d+ /.exec(line)?.[1]))].join(', ');
   return {

@@ -6,6 +6,7 @@ import type {
   Observation,
   Position,
   Promotion,
+  Reload,
   Standbys,
   TimelineMemory,
   Upstream,
@@ -22,7 +23,7 @@ import { ConfigFile } from './config-file.js';
 import { examine, EXAMINE_MS_MAX, explain } from './examine.js';
 import { Follower } from './follower.js';
 import { NOWHERE, type RedisInfo } from './info.js';
-import { durabilityOf, holdingsOf, type Lineage } from './lineage.js';
+import { durabilityOf, holdingsOf, type Lineage, reloadOf } from './lineage.js';
 import { Maintainer } from './maintainer.js';
 import type { RedisOptions } from './options.js';
 import { Predecessors } from './predecessors.js';
@@ -31,16 +32,19 @@ import { SETTINGS, syncsEachWrite } from './profile.js';
 import { isDenied, isRefused } from './redis-cli.js';
 import { PAUSE_MS_MAX, RedisServer } from './server.js';
 import { StandbyUsers } from './standby-users.js';
+import { WriteTracker } from './write-tracker.js';
 
-const DRAIN_MS_MAX = 1500;
+/** A graceful demotion waits this long for all replicas, and then for the first. Together they stay below the pause of the clients. */
+const DRAIN_MS_MAX = { all: 1500, first: 6000 };
 
 /** Redis answers writes without its replicas, and forgets its position in a restart. */
-const CAPABILITIES = ['replication', 'confirmation', 'adoption', 'repair'] as const;
+const CAPABILITIES = ['replication', 'confirmation', 'adoption', 'repair', 'restart'] as const;
 
 /** Runs Redis 7 or Valkey. */
 export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
   readonly capabilities = CAPABILITIES;
   readonly countsEveryStandby = true;
+  readonly demotesInPlace = true;
   readonly lossMsMax = 10_000;
   readonly memory: TimelineMemory;
   readonly watchdogFile: string;
@@ -50,6 +54,7 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
   readonly #follower: Follower;
   readonly #maintainer: Maintainer;
   readonly #predecessors: Predecessors;
+  readonly #writes = new WriteTracker();
   /** This flag is set from the start of a promotion to the end of the demotion. */
   #isPromoted = false;
   #syncsEachWrite = false;
@@ -153,8 +158,12 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
     this.#syncsEachWrite = syncsEachWrite(await server.cli.settings(SETTINGS, signal));
     const durable = this.#syncsEachWrite ? durabilityOf(before, false) : undefined;
     const { replicationId, runId } = before;
+    // A primary that has freed its backlog takes a new replication id, and writes snapshots without a position.
+    await server.cli.run(['CONFIG', 'SET', 'repl-backlog-ttl', '0'], signal);
     this.#isPromoted = true;
-    await server.promote({ runId, timeline, replicationId, streamId: replicationId, durable }, signal);
+    this.#writes.forget();
+    const logged = durabilityOf(before, false);
+    await server.promote({ runId, timeline, replicationId, streamId: replicationId, durable, logged }, signal);
     this.#watched = undefined;
     this.#predecessors.demoteAll();
   }
@@ -187,7 +196,11 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
       const { offset, replicas } = await cli.info(signal);
       return replicas.every((replica) => replica.offset >= offset || replica.lagS > 1);
     };
-    await waitFor(isDrained, signal, DRAIN_MS_MAX);
+    const isOneDrained = async (): Promise<boolean> => {
+      const { offset, replicas } = await cli.info(signal);
+      return replicas.some((replica) => replica.offset >= offset) || replicas.every(({ lagS }) => lagS > 1);
+    };
+    if (!(await waitFor(isDrained, signal, DRAIN_MS_MAX.all))) await waitFor(isOneDrained, signal, DRAIN_MS_MAX.first);
   }
 
   async detach(signal: AbortSignal): Promise<Holdings> {
@@ -196,14 +209,34 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
     const old = upstream === this.#server.file.lineage?.next?.upstream ? addressOfUpstream(upstream) : undefined;
     if (old !== undefined) await this.#predecessors.leave(old, replicationId, signal);
     const info = await this.#server.detach(signal);
-    return holdingsOf(this.#server.file.lineage, info);
+    const { file } = this.#server;
+    const holdings = holdingsOf(file.lineage, info);
+    const isLastPrimary = file.lineage?.runId === info.runId && file.lineage.next === undefined;
+    if (typeof holdings === 'string' || !isLastPrimary) return holdings;
+    this.#writes.note(info);
+    // The host may be about to reboot, after which only the file can tell how far the server had come.
+    const loggedOffset = this.#writes.loggedOffset?.toString();
+    if (file.lineage.logged !== undefined) file.record({ ...file.lineage, loggedOffset });
+    const { writtenOffset } = this.#writes;
+    return writtenOffset < holdings.offset ? { ...holdings, writtenOffset } : holdings;
+  }
+
+  async describeReload(signal: AbortSignal): Promise<Reload | undefined> {
+    const info = await this.#server.sameProcess(signal);
+    return reloadOf(this.#server.file.lineage, info, this.#writes.loggedOffset);
+  }
+
+  restart(signal: AbortSignal): Promise<void> {
+    return this.#follower.restart(signal);
   }
 
   rejoin(active: Upstream, signal: AbortSignal): Promise<void> {
+    this.#writes.forget();
     return this.#follower.rejoin(active, signal);
   }
 
   reseed(active: Upstream, onProgress: (percent: number) => void, signal: AbortSignal): Promise<void> {
+    this.#writes.forget();
     return this.#follower.reseed(active, onProgress, signal);
   }
 
@@ -227,16 +260,20 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
       if (upstream !== NOWHERE && lineage?.next?.runId !== info.runId)
         throw new Error('Redis has a replication id that the agent cannot account for');
     }
-    if (this.#isPromoted && info.isPrimary && lineage !== undefined) {
-      if (lineage.runId !== info.runId) throw new Error('Redis was demoted and promoted by hand');
-      const durable = this.#syncsEachWrite ? durabilityOf(info, lineage.durable !== undefined) : undefined;
-      server.file.record({ ...lineage, durable });
-    }
+    const isServing = this.#isPromoted && info.isPrimary;
+    if (isServing && lineage !== undefined && lineage.runId !== info.runId)
+      throw new Error('Redis was demoted and promoted by hand');
     const holdings = holdingsOf(lineage, info);
     const position = typeof holdings === 'string' || holdings.isStray === true ? undefined : holdings;
+    const isStreaming = info.isLinkUp && position?.timeline === lineage?.next?.timeline;
+    if (lineage !== undefined && (isServing || isStreaming)) {
+      this.#writes.note(info);
+      server.file.record(this.#writes.withFacts(lineage, info, this.#syncsEachWrite));
+    }
     return {
       position,
-      isStreaming: info.isLinkUp && position?.timeline === lineage?.next?.timeline,
+      writtenOffset: isServing ? this.#writes.writtenOffset : undefined,
+      isStreaming,
       storageProblem: info.isPrimary ? undefined : await server.whyCannotStore(info, signal),
       // The offset is constant, because a primary's own pings advance the real one while it refuses every write.
       waiting: info.isPrimary && (await server.refusesWrites(info, signal)) ? { storage: 0n } : undefined,
@@ -255,6 +292,7 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
     this.#predecessors.stop();
     this.#maintainer.stop();
     this.#users.forget();
+    this.#writes.forget();
     this.#isPromoted = false;
   }
 

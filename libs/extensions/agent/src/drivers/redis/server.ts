@@ -1,4 +1,4 @@
-import { formatHost } from '@corral/primitives';
+import { describeError, formatHost } from '@corral/primitives';
 import type { Address } from '@corral/run';
 import { HostClock, withDeadline } from '@corral/timing';
 import { spawn } from 'node:child_process';
@@ -8,11 +8,11 @@ import { isIP } from 'node:net';
 import { dirname } from 'node:path';
 import { asUser } from '../../tools/account.js';
 import { isRunning, killWithChildren, waitFor } from '../../tools/processes.js';
-import { environmentOf } from '../../tools/run-tool.js';
+import { environmentOf, runTool } from '../../tools/run-tool.js';
 import { createRuntimeDirectory, isLostInReboot } from '../../tools/runtime-directory.js';
 import { whyCannotStore } from '../../tools/storage.js';
 import { ConfigFile } from './config-file.js';
-import { NOWHERE, type RedisInfo } from './info.js';
+import { NOWHERE, type RedisInfo, RedisReplyError } from './info.js';
 import { type Lineage, LineageFile, observed } from './lineage.js';
 import type { RedisOptions } from './options.js';
 import { isRefused, RedisCli } from './redis-cli.js';
@@ -20,6 +20,7 @@ import { serverUserOf } from './server-user.js';
 
 export const SERVER_NAME = /^(redis|valkey)/;
 const KILL_AFTER_MS = 1000;
+const END_OF_FILE = 'corral-end-of-file';
 const LOCATE = { withinMs: 3000, againAfterMs: 10_000 };
 /** A pause of the clients ends by itself after this time, in case the agent has died during it. */
 export const PAUSE_MS_MAX = 10_000;
@@ -163,6 +164,31 @@ export class RedisServer {
     await this.replicate(NOWHERE, signal);
     await this.cli.run(['CLIENT', 'UNPAUSE'], signal);
     return this.sameProcess(signal);
+  }
+
+  /** @throws if the agent could not start the server again */
+  async checkRestart(signal: AbortSignal): Promise<void> {
+    const { configFile, server } = this.options;
+    if (configFile === undefined)
+      throw new Error('the agent does not start this Redis; set redis.configFile, or restart the server by hand');
+    const { account, finding } = await serverUserOf(this.options, new ConfigFile(configFile));
+    if (finding?.kind === 'error') throw new Error(finding.text);
+    // Redis has no dry run, but it stops at the first line that it cannot read. If that is an added last line, the file is valid.
+    const tool = asUser(account, { program: server, args: [configFile, `--${END_OF_FILE}`] });
+    const complaint = await runTool({ ...tool, cwd: dirname(configFile) }, signal).then(String, describeError);
+    if (!complaint.includes(`'${END_OF_FILE}`))
+      throw new Error(`Redis would not start with ${configFile}: ${complaint}`);
+  }
+
+  /** Shuts the server down as its settings say, starts it, and resolves when it has loaded its data. */
+  async restart(signal: AbortSignal): Promise<RedisInfo> {
+    // A server that shuts down closes the connection instead of answering.
+    const refusal = await this.cli.call(['SHUTDOWN'], signal).catch(() => '');
+    if (refusal.startsWith('ERR')) throw new RedisReplyError('SHUTDOWN', refusal);
+    this.cli.close();
+    await waitFor(() => !this.isAlive, signal);
+    this.#upstream = undefined;
+    return this.loaded(signal);
   }
 
   /** Kills a server that does not take commands, provided that the agent can start it again. */

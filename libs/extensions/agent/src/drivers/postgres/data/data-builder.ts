@@ -12,6 +12,7 @@ import { historyName, parseLsn } from '../replication/wal.js';
 import type { Connections } from '../server/connections.js';
 import type { PostgresServer } from '../server/server.js';
 import type { DataDirectory } from './data-directory.js';
+import { findLocalEntries } from './local-files.js';
 
 /** Creates, rewinds and copies a data directory. */
 export class DataBuilder {
@@ -310,7 +311,6 @@ function removeMarker(data: DataDirectory): void {
 
 // What belongs to this host rather than to the database, and has to survive `pg_rewind` and `pg_basebackup`.
 
-const LOCAL_FILE = /\.(conf|crt|crl|key|pem)$|^conf\.d$/;
 const WAL_FILE = /^([\dA-F]{8}|xlogtemp\.|RECOVERY)|^(archive_status|summaries|corral)$/;
 
 const entriesOf = (directory: string): string[] => (existsSync(directory) ? readdirSync(directory) : []);
@@ -377,7 +377,9 @@ function claimLayout(data: DataDirectory, sourceTablespaces: Locations): string[
 /** Copies the configuration files and keys of intact data to a directory beside it. */
 async function keepLocalFiles(data: DataDirectory, signal: AbortSignal): Promise<void> {
   const [kept, partial] = [data.sibling('kept'), data.sibling('keeping')];
-  const files = entriesOf(data.path()).flatMap((name) => (LOCAL_FILE.test(name) ? data.path(name) : []));
+  const { configFile, connectionParameters, settings } = data.options;
+  const values = Object.values({ ...settings, ...connectionParameters });
+  const files = findLocalEntries(data.path(), configFile, values).map((name) => data.path(name));
   await runTool(data.asOwner('rm', '-rf', kept, partial), signal);
   await runTool(data.asOwner('mkdir', '-m', '700', partial), signal);
   if (files.length > 0) await runTool(data.asOwner('cp', '-RPp', ...files, partial), signal);
