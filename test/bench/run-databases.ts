@@ -132,7 +132,9 @@ async function compareOutages(program: string, options: Options, progress: Progr
       parentDirectory: options.directory,
     });
   const sentinel = () =>
-    startSentinel(hasDefaultTimeouts ? DEFAULT_DOWN_AFTER_MS : FASTEST_SESSION_TIMEOUT_MS, options.directory);
+    startSentinel(hasDefaultTimeouts ? DEFAULT_DOWN_AFTER_MS : FASTEST_SESSION_TIMEOUT_MS, {
+      parentDirectory: options.directory,
+    });
   const [crash, switchover] = await paired(
     [() => startAgents(production15, options), patroni],
     ['crash', 'switchover'],

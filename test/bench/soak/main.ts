@@ -21,9 +21,14 @@ const SEEDS_PER_ROUND = 600;
 
 /** Steps that are programs of their own, below `test/dist`. */
 const programsOf = (seed: number, { faults, seeds }: { readonly faults: string; readonly seeds: string }): string[] => [
-  ...['soak.js postgres-15', 'soak.js postgres-18', 'soak.js redis', 'against-patroni.js 15'].map(
-    (run) => `ecosystem/databases/${run} ${seed} ${faults}`,
-  ),
+  ...[
+    'soak.js postgres-15',
+    'soak.js postgres-18',
+    'soak.js redis',
+    'against-patroni.js 15',
+    'against-sentinel.js log',
+    'against-sentinel.js snapshots',
+  ].map((run) => `ecosystem/databases/${run} ${seed} ${faults}`),
   'ecosystem/databases/situations.js',
   `bench/soak/rollouts/main.js ${seed}`,
   'virtual/fleet/main.js --mutants',

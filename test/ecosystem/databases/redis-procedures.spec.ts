@@ -1,6 +1,6 @@
 /** The procedures of docs/operations/database-runbook.md for Redis, under writes. */
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { statSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -8,7 +8,8 @@ import { describeWith } from '../../harness/requirements.js';
 import { until } from '../../harness/until.js';
 import { Cluster } from './harness/cluster.js';
 import { PASSWORD, redis, redisConnection } from './harness/databases.js';
-import { awaitReadiness, survive } from './harness/faults.js';
+import { awaitReadiness, clearDivergedCopies, survive } from './harness/faults.js';
+import { GROUP } from './harness/group.js';
 import type { Host } from './harness/host.js';
 import { isRefused } from './harness/processes.js';
 
@@ -138,6 +139,22 @@ describeWith('an administrator of Redis', [redis.whyMissing], () => {
     await expect(cluster.command('maintenance end')).rejects.toThrow('--accept-data-loss');
     await expectHandedBack(primary, '--accept-data-loss');
     expect(await Promise.all(cluster.hosts.map((host) => call(host, 'GET restored')))).toEqual(['yes', 'yes', 'yes']);
+  });
+
+  it('restarts all servers in turn without a lost write or a diverged copy, but none whose file is invalid', async () => {
+    const pidsOf = (): (number | undefined)[] => cluster.hosts.map(({ databasePids }) => databasePids[0]);
+    const before = pidsOf();
+    const file = join(standbys[0].directory, 'redis.conf');
+    const text = readFileSync(file, 'utf8');
+    writeFileSync(file, `${text}maxmemory plenty\n`);
+    await expect(cluster.failover.restartStandby(GROUP, standbys[0].id)).rejects.toThrow(/would not start.*maxmemory/);
+    expect(pidsOf()).toEqual(before);
+    writeFileSync(file, text);
+    await awaitReadiness(cluster);
+    await cluster.command('restart');
+    const { port } = await cluster.healthy();
+    expect(pidsOf().filter((pid) => before.includes(pid))).toEqual([]);
+    expect([await cluster.writer.missingAt(port), clearDivergedCopies(cluster)]).toEqual([[], 0]);
   });
 
   it('reseeds a replica whose data differs from that of the primary', async () => {

@@ -1,5 +1,5 @@
 /** What the harness knows about each database: its files, its processes and its client protocol. */
-import { existsSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -175,6 +175,16 @@ export const redis: Database = {
     };
   },
 };
+
+/** Redis with other settings than those that keep every write. */
+export const redisWith = (lines: readonly string[]): Database => ({
+  ...redis,
+  prepare(directory, port) {
+    const section = redis.prepare(directory, port);
+    appendFileSync(join(directory, 'redis.conf'), `${lines.join('\n')}\n`);
+    return section;
+  },
+});
 
 /** Inline commands. A reply is one line, or the strings of an array. */
 export function redisConnection(port: number): { call: (command: string) => Promise<string[]>; close: () => void } {

@@ -68,9 +68,9 @@ export function faultsFor(database: Database, progress: Progress): FaultName[] {
 }
 
 /** Draws without replacement, so that every kind occurs about equally often. */
-export function drawSchedule(names: readonly FaultName[], seed: number, count: number): FaultName[] {
+export function drawSchedule<Name>(names: readonly Name[], seed: number, count: number): Name[] {
   const prng = new Prng(seed);
-  let left: FaultName[] = [];
+  let left: Name[] = [];
   return Array.from({ length: count }, () => {
     if (left.length === 0) left = [...names];
     return left.splice(prng.below(left.length), 1)[0]!;

@@ -4,10 +4,11 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../../harness/until.js';
 import { returnPorts, takeFreePorts } from '../../../harness/free-ports.js';
-import { PASSWORD, redis, redisConnection } from './databases.js';
+import { type Database, PASSWORD, redis, redisConnection } from './databases.js';
 import type { Deployment } from './group.js';
 import { Host, makeHome, makeHostDirectory, PORTS } from './host.js';
 import { Daemon } from './processes.js';
+import { ReplicationPath } from './replication-path.js';
 import { WAIT_MS_MAX, Writer } from './writer.js';
 
 const IDS = ['db-1', 'db-2', 'db-3'];
@@ -42,20 +43,33 @@ async function deploy({ hosts, primary, switchover }: Parts, cleanUp: () => Prom
   return { hosts, writer, healthy, switchover, stop };
 }
 
+interface SentinelOptions {
+  readonly parentDirectory?: string | undefined;
+  readonly database?: Database;
+  /** Whether the replicas reach each server over a path that can be cut. */
+  readonly hasPaths?: boolean;
+}
+
 /** One Sentinel beside each Redis server, with a quorum of two. */
-export async function startSentinel(downAfterMs: number, parentDirectory?: string): Promise<Deployment> {
+export async function startSentinel(
+  downAfterMs: number,
+  { database = redis, hasPaths = false, parentDirectory }: SentinelOptions = {},
+): Promise<Deployment & { readonly paths: readonly ReplicationPath[] }> {
   const home = makeHome(parentDirectory);
   const ports = await takeFreePorts(PORTS, 6);
+  const paths = hasPaths ? await Promise.all(IDS.map((_, at) => ReplicationPath.to(ports[at]!))) : [];
+  const outerPorts = IDS.map((_, at) => paths[at]?.port ?? ports[at]!);
   const password = JSON.stringify(PASSWORD);
   const hosts = IDS.map((id, at) => {
     const directory = makeHostDirectory(home, id);
-    redis.prepare(directory, ports[at]!);
-    const replication = `masterauth ${password}\n${at === 0 ? '' : `replicaof 127.0.0.1 ${ports[0]}\n`}`;
+    database.prepare(directory, ports[at]!);
+    const role = at === 0 ? '' : `replicaof 127.0.0.1 ${outerPorts[0]}\n`;
+    const replication = `masterauth ${password}\nreplica-announce-port ${outerPorts[at]}\n${role}`;
     // Sentinel rewrites its file without quoting the password, so it gets a user with a plain one.
     writeFileSync(join(directory, 'redis.conf'), `${replication}user sentinel on >plain ~* &* +@all\n`, { flag: 'a' });
     const lines = [
       ...['bind 127.0.0.1', `port ${ports[at + 3]}`, `dir ${directory}`],
-      `sentinel monitor orders-db 127.0.0.1 ${ports[0]} 2`,
+      `sentinel monitor orders-db 127.0.0.1 ${outerPorts[0]} 2`,
       'sentinel auth-user orders-db sentinel',
       'sentinel auth-pass orders-db plain',
       `sentinel down-after-milliseconds orders-db ${downAfterMs}`,
@@ -92,10 +106,12 @@ export async function startSentinel(downAfterMs: number, parentDirectory?: strin
   };
   const primary = async (): Promise<Host | undefined> => {
     const seen = await Promise.all(hosts.map((_, at) => primaryAt(at)));
-    return hosts.find(({ port }) => seen.every((each) => each === String(port)));
+    return hosts.find((_, at) => seen.every((each) => each === String(outerPorts[at])));
   };
-  return deploy({ hosts, primary, switchover: () => ask(0, 'FAILOVER') }, () => {
+  const deployment = await deploy({ hosts, primary, switchover: () => ask(0, 'FAILOVER') }, () => {
+    for (const path of paths) path.close();
     returnPorts(ports);
     rmSync(home, { recursive: true, force: true, maxRetries: 5 });
   });
+  return { ...deployment, paths };
 }
