@@ -106,7 +106,8 @@ export function whyUnsafe(candidate: Candidate, group: GroupState, record: Group
   if (answer.position === undefined) {
     if (isFormer && answer.isComplete === true) return undefined;
     if (answer.reload === undefined) return whyNoEmptyStart(answer, group, record);
-    return isFormer ? whyNoReturn(answer.reload, group, record) : RESTARTED;
+    if (isFormer) return whyNoReturn(answer.reload, group, record);
+    return hasNewestSnapshot(answer, group, record) ? whyBelowFloor(answer.reload.position, record) : RESTARTED;
   }
   const belowFloor = whyBelowFloor(answer.position, record);
   if (belowFloor !== undefined) return belowFloor;
@@ -152,6 +153,17 @@ function whyNoReturn(
     return doubt === undefined ? [] : `${id} (${doubt})`;
   });
   return doubts.length === 0 ? undefined : `it has restarted, and newer writes may exist on ${doubts.join(', ')}`;
+}
+
+/** After a crash of all servers, a standby's snapshot may be newer than that of the primary, and no further answer can bring more. */
+function hasNewestSnapshot({ reload: own }: ReplicaReport, { candidates }: GroupState, record: GroupRecord): boolean {
+  if (own?.source !== 'snapshot') return false;
+  return (record.replication ?? NO_REPLICATION).members.every(({ id }) => {
+    const member = candidates.find((candidate) => candidate.id === id);
+    const theirs = (member && answerOf(member, record))?.reload;
+    const isComparable = theirs?.source === 'snapshot' && theirs.position !== undefined;
+    return isComparable && comparePositions(theirs.position, own.position) <= 0;
+  });
 }
 
 function whyBelowFloor(position: ReportedPosition | undefined, { replication }: GroupRecord): string | undefined {

@@ -45,6 +45,9 @@ describe('after the primary a has restarted', () => {
     ['its snapshot wins over older data', FLOORED, [snapshot('a', 70), detached('b', 50), snapshot('c', 70)], 'a'],
     ['its old snapshot never wins', FLOORED, [snapshot('a', 10, ALONE), ...STALE], undefined],
     ['its snapshot does not win over a log', CURRENT, [snapshot('a', 10), log('b'), empty('c')], undefined],
+    ['a newer snapshot of a standby wins', CURRENT, [snapshot('a', 10), snapshot('b', 30), snapshot('c', 20)], 'b'],
+    ['that standby waits for an absent member', CURRENT, [snapshot('a', 10), snapshot('b', 30)], undefined],
+    ['it wins a tie of snapshots', CURRENT, [snapshot('a', 30), snapshot('b', 30), snapshot('c', 20)], 'a'],
     ['it never wins empty', FLOORED, [empty('a'), ...STALE], undefined],
     ['it never wins empty beside files', recordOf(), [empty('a'), log('b'), empty('c')], undefined],
   ])('%s', (_title, record, candidates, expected) => {
