@@ -1,5 +1,6 @@
 import { awaitRelease as awaitOutcome, type ConfigApi, type ReleaseWaitOptions, type WaitOutcome } from '@corral/api';
-import { checkScope } from '@corral/live-config/internal';
+import type { AcknowledgementReport } from '@corral/live-config';
+import { checkScope, isReached } from '@corral/live-config/internal';
 import type { HostClock } from '@corral/timing';
 import type { ConnectionOptions } from '../../ensemble/connection-options.js';
 import { hostOf } from '../../host/system-host.js';
@@ -54,6 +55,22 @@ export async function awaitRelease(
   for (const line of outcome.evidence ?? []) writeError(`evidence: ${printable(line)}\n`);
   await say(outcome.error ?? outcome.acknowledgement!.summary);
   return outcome;
+}
+
+/**
+ * Returns the report of an earlier release if there is nothing to wait for. Lost subscribers are ignored, because the release may be months
+ * old, and a crash since then must not fail every run of a pipeline.
+ */
+export async function reportIfInForce(
+  store: ConfigApi,
+  scope: string,
+  release: number,
+  waiting: Pick<Waiting, 'confirmed'>,
+): Promise<AcknowledgementReport | undefined> {
+  if ((await store.status(checkScope(scope))).rollout?.release === release) return undefined;
+  const report = await store.acknowledgement({ ...checkScope(scope), release });
+  const present = { ...report, lostCount: 0, reached: report.reached || report.lostCount !== undefined };
+  return isReached(present, waiting) ? report : undefined;
 }
 
 const INTERVAL_MS = 2000;

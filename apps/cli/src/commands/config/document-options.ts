@@ -1,8 +1,10 @@
-import { type Command, Option, type OptionValues } from '@commander-js/extra-typings';
+import { type Command, InvalidArgumentError, Option, type OptionValues } from '@commander-js/extra-typings';
 import type { WaitOutcome } from '@corral/api';
 import type {
   AcknowledgementReport,
   DocumentKey,
+  MergeOptions,
+  PlanRequest,
   ReleasePlan,
   ReleaseRequest,
   ReleaseResult,
@@ -10,12 +12,12 @@ import type {
 } from '@corral/live-config';
 import { checkStrategy } from '@corral/live-config/internal';
 import { Exit } from '../../command.js';
-import { durationMs } from '../../command-line/parsers.js';
+import { durationMs, listed } from '../../command-line/parsers.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { driftLines, groupLine, printable, releasePlanLines, skippedInWords } from './as-code/plan-lines.js';
-import { awaitRelease, waitingOf } from './await-release.js';
+import { awaitRelease, reportIfInForce, waitingOf } from './await-release.js';
 import { readSpec } from './read-spec.js';
 import { type StoreOptions, withStore } from './with-store.js';
 
@@ -70,6 +72,33 @@ export const forceOption = () =>
 
 export const reapplyOption = () =>
   new Option('--reapply', 'make the values equal to the file, also those that were changed elsewhere');
+
+/** The flags that say which source a file or a folder is, and how its conflicts are resolved. */
+export type MergeFlags = Pick<PlanRequest, keyof MergeOptions | 'source'>;
+
+function sourceName(text: string): string {
+  if (!/^[\w.-]+$/u.test(text)) throw new InvalidArgumentError('Use letters, digits, dots, dashes and underscores.');
+  return text;
+}
+
+export const takeOption = () =>
+  new Option('--take <keys>', 'resolve the conflicts of these keys with the side of the file').argParser(listed);
+
+export const keepOption = () =>
+  new Option('--keep <keys>', 'resolve the conflicts of these keys with their present values').argParser(listed);
+
+/** Adds the flags of `MergeFlags`. */
+export function merging<Args extends unknown[], Own extends OptionValues>(
+  command: Command<Args, Own>,
+  defaultName: string,
+): Command<Args, Own & MergeFlags> {
+  return command
+    .option('--source <name>', `the name under which it is remembered; by default ${defaultName}`, sourceName)
+    .option('--renamed-from <name>', 'its earlier name, whose keys it takes over')
+    .addOption(takeOption())
+    .addOption(keepOption())
+    .addOption(reapplyOption()) as unknown as Command<Args, Own & MergeFlags>;
+}
 
 type StageFlags = Pick<ReleaseOptions, 'allowRefusals' | 'allowSlower' | 'canary' | 'force' | 'rollout' | 'watch'>;
 
@@ -127,25 +156,31 @@ export async function printRelease(
 ): Promise<void> {
   if (!('release' in result)) return show(options, result, () => releasePlanLines(scope, result));
   const { release, staged = false } = result.release;
+  const isUnchanged = result.isUnchanged === true;
   const { output, wait } = options;
   const isDefaults = !scope.includes('/');
   const print = (acknowledgement?: AcknowledgementReport): Promise<void> =>
     show(options, { ...result, acknowledgement }, () => [
-      `${staged ? 'rolling out' : 'released'} ${scope} ${release}${isDefaults ? `: the defaults of all applications in namespace ${scope}` : ''}`,
+      isUnchanged
+        ? `nothing to release: ${scope} stays at release ${release}`
+        : `${staged ? 'rolling out' : 'released'} ${scope} ${release}${isDefaults ? `: the defaults of all applications in namespace ${scope}` : ''}`,
       ...(result.strategySkipped === undefined ? [] : [skippedInWords(result.strategySkipped)]),
       ...driftLines(result.kept).map(printable),
     ]);
   printWarnings(result.warnings);
   // Scripts read the release from standard output, so the canaries are shown with the progress.
   if (output === 'table') for (const group of result.groups ?? []) console.error(printable(groupLine(group)));
-  if (wait === undefined) return print();
+  if (wait === undefined || release === 0) return print();
+  const waiting = waitingOf(options, wait);
+  const inForce = isUnchanged && (await withStore(options, (store) => reportIfInForce(store, scope, release, waiting)));
+  if (inForce) return print(inForce);
   // A program gets a single value, which normally includes the acknowledgement. A rollout is printed before the wait, because the program
   // may have to promote it.
   const printsFirst = staged || output === 'table';
   if (printsFirst) await print();
   let outcome: WaitOutcome | undefined;
   try {
-    outcome = await withStore(options, (store) => awaitRelease(store, scope, release, waitingOf(options, wait)));
+    outcome = await withStore(options, (store) => awaitRelease(store, scope, release, waiting));
   } finally {
     if (!printsFirst) await print(outcome?.acknowledgement);
   }

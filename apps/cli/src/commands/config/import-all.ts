@@ -1,6 +1,6 @@
 import type { Command } from '@commander-js/extra-typings';
 import { type ConfigApi, isProblem, ProblemError, type ScopeContents } from '@corral/api';
-import type { DesiredScope, ReleasePlan } from '@corral/live-config';
+import type { DesiredScope, MergeOptions, ReleasePlan } from '@corral/live-config';
 import { describeScope, documentId } from '@corral/live-config/internal';
 import { inBatches } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
@@ -29,14 +29,13 @@ export interface ImportedScope extends DesiredScope {
 }
 
 /** The namespace and the comment of an import. */
-interface ImportTarget {
+interface ImportTarget extends MergeOptions {
   readonly namespace: string;
   readonly comment: string;
   readonly dryRun?: boolean | undefined;
   readonly force?: boolean | undefined;
   /** The name under which the source is remembered, so that the next import releases only what has changed in it. */
   readonly file?: string | undefined;
-  readonly reapply?: boolean | undefined;
 }
 
 /** What has become of an application. */
@@ -94,7 +93,11 @@ export async function importAll(
 
 async function publish(store: ConfigApi, request: Release, row: ImportResult): Promise<ImportResult> {
   try {
-    const { release, staged } = (await store.publish(request)).release;
+    const {
+      isUnchanged,
+      release: { release, staged },
+    } = await store.publish(request);
+    if (isUnchanged === true) return { ...row, result: 'unchanged' };
     return { ...row, result: `release ${release}${staged === true ? ', rolling out' : ''}` };
   } catch (error) {
     return failed(row, error);
@@ -114,7 +117,7 @@ async function draftOf(stored: StoredScopes, imported: ImportedScope, target: Im
   const row = { scope: describeScope(scope), documents: namesOf(imported), result: 'unchanged', isFailed: false };
   try {
     const present = await stored.read(scope);
-    const { file, reapply } = target;
+    const { file, keep, reapply, take } = target;
     const changed = changedOf(present, imported);
     // A file that equals the stored documents may still differ from its last import, which only its plan shows.
     if (namesOf(changed).length === 0 && file === undefined) return { row };
@@ -123,7 +126,7 @@ async function draftOf(stored: StoredScopes, imported: ImportedScope, target: Im
       file === undefined ? changed : changedOf({ documents: [], schemas: {} }, imported);
     // The source vouches for the name and the values of an application that is new here.
     const force = target.force === true || (await stored.isNew(scope)) || undefined;
-    const release = { ...scope, changes, schemas, file, reapply, force, expectedRelease };
+    const release = { ...scope, changes, schemas, file, reapply, take, keep, force, expectedRelease };
     return { release, row: namesOf(changed).length === 0 ? row : { ...row, documents: namesOf(changed) } };
   } catch (error) {
     return { row: failed(row, error) };
@@ -147,12 +150,14 @@ function batchesOf(releases: readonly Release[]): Release[][] {
 /** A batch is refused as a whole for one malformed release, or for a token of single applications. Each release then gets its own answer. */
 async function planBatch(store: ConfigApi, batch: readonly Release[]): Promise<Outcome[]> {
   const { namespace } = batch[0]!;
-  const releases = batch.map(({ application, changes, file, force, reapply, schemas }) => ({
+  const releases = batch.map(({ application, changes, file, force, keep, reapply, schemas, take }) => ({
     application,
     changes,
     file,
     force,
     reapply,
+    take,
+    keep,
     schemas,
   }));
   try {

@@ -17,7 +17,7 @@ import { notes } from '../../command-line/command-table.js';
 import { listed } from '../../command-line/parsers.js';
 import { CommandFailedError } from '../../command.js';
 import { readFolder } from './as-code/read-folder.js';
-import { reapplyOption } from './document-options.js';
+import { keepOption, reapplyOption, takeOption } from './document-options.js';
 import { APPLY_EXIT_CODES } from './as-code/plan-and-apply.js';
 import { importAll, importCommand, type ImportedScope, printNotes, refuseSkipping, showImport } from './import-all.js';
 import { checkExisting } from './import-conflicts.js';
@@ -88,7 +88,7 @@ export function defineImport(parent: Command): void {
         }),
       );
     for (const option of ownOptions()) command.addOption(option);
-    if (read !== undefined) command.addOption(reapplyOption());
+    if (read !== undefined) command.addOption(reapplyOption()).addOption(takeOption()).addOption(keepOption());
     command.action(async (path, options) => {
       const { namespace } = options;
       const own = options as SourceOptions;

@@ -7,29 +7,30 @@ import {
   type DocumentInfo,
   isBlank,
   limits,
+  mergeOptionsOf,
   NAME_PATTERN,
   SOURCE_FORMATS,
 } from '@corral/live-config/internal';
-import { spawnSync } from 'node:child_process';
-import { basename, dirname, relative, resolve, sep } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { notes } from '../../command-line/command-table.js';
 import { CommandFailedError } from '../../command.js';
-import { emergencyOption, keyFileOption, keyOf, ofScope, reapplyOption, releasing } from './document-options.js';
+import { emergencyOption, keyFileOption, keyOf, merging, ofScope, releasing } from './document-options.js';
 import { readText } from './read-spec.js';
 import { dryRunOption, releaseChange } from './release-change.js';
 import { withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
 
 export function definePublish(parent: Command): void {
-  releasing(ofScope(parent, 'publish', 'release a file as a document'))
+  releasing(
+    merging(ofScope(parent, 'publish', 'release a file as a document'), 'that of the file, without its directories'),
+  )
     .description(
-      'Release what has changed in a file since it was last published from its path. Keys from other files and edits by hand stay.',
+      'Release what has changed in a file since it was last published under its name. Keys from other files and edits by hand stay.',
     )
     .argument('<file>', 'the document, or - for standard input')
     .option('--document <name>', 'its name', 'main')
     .option('--profile <name>', 'only applications with this profile see it')
     .addOption(new Option('--format <format>', 'inferred from the file name by default').choices(SOURCE_FORMATS))
-    .addOption(reapplyOption())
     .addOption(dryRunOption())
     .addOption(emergencyOption())
     .addOption(keyFileOption())
@@ -69,7 +70,11 @@ export function definePublish(parent: Command): void {
       ];
       // A split file needs no warning, because its sections have been rewritten to the values that Spring reads in them.
       if (split === undefined) warnOfDoubts(format, content, file);
-      await releaseChange(scope, options, { changes, file: rememberedName(file), reapply: options.reapply });
+      await releaseChange(scope, options, {
+        changes,
+        file: options.source ?? pathOf(file),
+        ...mergeOptionsOf(options),
+      });
     });
 }
 
@@ -93,40 +98,12 @@ function checkIsText(file: string, content: string, before: DocumentInfo | undef
 }
 
 /**
- * Returns the name under which Corral remembers a file. Two files with one name erase each other's keys, so it includes the folders and the
- * repository, and leaves out what differs between checkouts. Corral recognizes a pipe, or a file at a random path, by its content.
+ * A pipe has no name. The platform takes the last part of a path for the name, and needs the rest only to tell apart the files of one name
+ * that 0.7.0 has stored.
  */
-export function rememberedName(file: string): string {
+function pathOf(file: string): string {
   if (file === '-' || /^\/(?:dev|proc)\/(?:stdin|fd|self)\b/u.test(file)) return '-';
-  const folder = git(dirname(file), 'rev-parse', '--show-prefix');
-  // A file that was rendered outside git belongs to the repository whose pipeline runs the command.
-  const repository = repositoryAt(folder === undefined ? '.' : dirname(file));
-  const path = folder === undefined ? pathOnMachine(file) : folder + basename(file);
-  const name = `${repository === undefined ? '' : `${repository}:`}${path}`;
-  return name.slice(-limits.hostLengthMax);
-}
-
-function git(cwd: string, ...args: string[]): string | undefined {
-  const { status, stdout } = spawnSync('git', args, { cwd, encoding: 'utf8' });
-  return status === 0 ? stdout.trim() : undefined;
-}
-
-/** Only the owner and the name in a URL are the same for SSH and HTTPS, and the rest may hold a password. */
-function repositoryAt(folder: string): string | undefined {
-  const url = git(folder, 'config', 'remote.origin.url');
-  if (url !== undefined)
-    return url
-      .replaceAll(/^.*@|(?:\.git)?\/?$/gu, '')
-      .split(/[:/]/u)
-      .slice(-2)
-      .join('/');
-  const root = git(folder, 'rev-parse', '--show-toplevel');
-  return root && basename(root);
-}
-
-function pathOnMachine(file: string): string {
-  const path = relative('.', file);
-  return (path.startsWith(`..${sep}`) ? resolve(file) : path).replaceAll(sep, '/');
+  return resolve(file).slice(-limits.hostLengthMax);
 }
 
 // A Spring `application.yml` has sections, divided by `---`, or by `#---` in a properties file. A section may apply to some profiles only.

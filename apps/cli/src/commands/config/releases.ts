@@ -18,7 +18,7 @@ import { tableOf } from '../../print-lines.js';
 import { printable } from './as-code/plan-lines.js';
 import { ofScope } from './document-options.js';
 import { defineDiff } from './keys/diff.js';
-import { defineRollback } from './rollback.js';
+import { defineRevert, defineRollback } from './rollback.js';
 import { describeRejections, requireReleases, withStore } from './with-store.js';
 
 export function defineReleases(parent: Command): void {
@@ -46,6 +46,7 @@ export function defineReleases(parent: Command): void {
     });
   defineDiff(parent);
   defineRollback(parent);
+  defineRevert(parent);
   defineRollout(parent);
 }
 

@@ -9,6 +9,7 @@ import { show } from '../../output/output-option.js';
 import { diffLines, printable } from './as-code/plan-lines.js';
 import { awaitRelease, waitingOf } from './await-release.js';
 import {
+  emergencyOption,
   keyFileOption,
   ofScope,
   printRelease,
@@ -17,11 +18,12 @@ import {
   rolloutOf,
   stagesOf,
 } from './document-options.js';
-import { type ChangeFlags, dryRunOption } from './release-change.js';
+import { type ChangeFlags, dryRunOption, releaseChange } from './release-change.js';
 import { targetFlagOf, withWritableStore } from './with-store.js';
 
 interface RollbackFlags extends ChangeFlags {
   readonly withSchemas?: boolean | undefined;
+  readonly withSecrets?: boolean | undefined;
 }
 
 export function defineRollback(parent: Command): void {
@@ -31,6 +33,7 @@ export function defineRollback(parent: Command): void {
     )
     .argument('[release]', 'its number; 0 removes all documents', wholeNumber)
     .option('--with-schemas', 'also restore its schemas')
+    .option('--with-secrets', 'also restore the secrets that were changed after it')
     .option('--emergency <reason>', 'skip approval and strategy, and abort a running rollout')
     .addOption(dryRunOption().conflicts('emergency'))
     .addOption(keyFileOption())
@@ -53,13 +56,26 @@ export function defineRollback(parent: Command): void {
     });
 }
 
+export function defineRevert(parent: Command): void {
+  releasing(ofScope(parent, 'revert', 'undo the keys of one release'))
+    .description(
+      'Give the keys that a release has changed their earlier values, and keep all other changes. It is refused if one of those keys has changed since.',
+    )
+    .argument('<release>', 'its number', wholeNumber)
+    .addOption(dryRunOption())
+    .addOption(emergencyOption())
+    .addOption(keyFileOption())
+    .addHelpText('after', notes({ examples: ['corral config revert shop/web 2'] }))
+    .action((scope, release, options) => releaseChange(scope, options, { revert: release }));
+}
+
 async function rollBack(
   store: ConfigApi,
   name: string,
   given: number | undefined,
   flags: RollbackFlags,
 ): Promise<ReleasePlan | ReleaseResult | undefined> {
-  const { comment, dryRun = false, emergency, withSchemas } = flags;
+  const { comment, dryRun = false, emergency, withSchemas, withSecrets } = flags;
   const scope = checkScope(name);
   const planning = planRollback(store, name, given, flags);
   // With a number, the rollback does not depend on its plan, and reports its own errors.
@@ -78,8 +94,8 @@ async function rollBack(
   if (release === 0 && emergency === undefined) await warnOfEmptying(store, name, flags);
   const expectedRelease = given === undefined ? plan?.base : undefined;
   const made = await (emergency === undefined
-    ? store.rollback({ ...scope, release, comment, withSchemas, expectedRelease, ...rolloutOf(flags) })
-    : store.emergencyRollback({ ...scope, release, reason: emergency, force: flags.force }));
+    ? store.rollback({ ...scope, release, comment, withSchemas, withSecrets, expectedRelease, ...rolloutOf(flags) })
+    : store.emergencyRollback({ ...scope, release, reason: emergency, force: flags.force, withSecrets }));
   // A program reads the warnings from the result, whereas a person has seen those of the plan already.
   if (flags.output !== 'table') return made;
   return { ...made, warnings: made.warnings?.filter((each) => plan?.warnings.includes(each) !== true) };
@@ -91,8 +107,13 @@ async function planRollback(
   release: number | undefined,
   flags: RollbackFlags,
 ): Promise<ReleasePlan> {
-  const { emergency, withSchemas } = flags;
-  return store.planRelease({ ...checkScope(name), rollback: { release, withSchemas }, ...stagesOf(flags), emergency });
+  const { emergency, withSchemas, withSecrets } = flags;
+  return store.planRelease({
+    ...checkScope(name),
+    rollback: { release, withSchemas, withSecrets },
+    ...stagesOf(flags),
+    emergency,
+  });
 }
 
 /** The plan goes to standard error, because scripts read the release from standard output. */

@@ -12,6 +12,7 @@ import {
   choicesUnder,
   documentId,
   judgingOf,
+  mergeOptionsOf,
   trafficTargetValidators,
   valueAt,
 } from '@corral/live-config/internal';
@@ -142,30 +143,50 @@ const keys = (store: ConfigStore, recorded: Recorder, mayRead: ScopeFilter): Imp
 
 const releases = (store: ConfigStore, recorded: Recorder): Implementation<ReleaseOperations> => ({
   publish: async (
-    { edits, emergency, file, promotedFrom, reapply, rollout, source, strategy, wait, ...request },
+    { edits, emergency, file, promotedFrom, revert, rollout, source, strategy, wait, ...request },
     call,
   ) => {
     const { signal, ...note } = noteOf(request, call);
     const staging = { ...judgingOf(request), emergency, rollout: rollout as RolloutSpec, strategy };
     const result = await store.publish(
-      { ...contentOf(request), ...note, ...staging, edits, file, promotedFrom, reapply, source },
+      {
+        ...contentOf(request),
+        ...note,
+        ...staging,
+        ...mergeOptionsOf(request),
+        edits,
+        file,
+        promotedFrom,
+        revert,
+        source,
+      },
       { wait, signal },
     );
-    if (emergency === undefined) return result;
+    if (emergency === undefined || result.isUnchanged === true) return result;
     return recorded(scopeOf(request), call, `forced release ${result.release.release} in an emergency`, result);
   },
   check: (request, { signal }) => store.check(contentOf(request), { signal }),
-  planRelease: ({ changes, edits, emergency, file, reapply, rollback, rollout, strategy, ...request }, { signal }) => {
+  planRelease: ({ changes, edits, emergency, file, revert, rollback, rollout, strategy, ...request }, { signal }) => {
     const content = { ...contentOf({ ...request, changes: [] }), changes: changes?.map(changeOf) };
     return store.planRelease(
-      { ...content, edits, emergency, file, reapply, rollback, rollout: rollout as RolloutSpec, strategy },
+      {
+        ...content,
+        ...mergeOptionsOf(request),
+        edits,
+        emergency,
+        file,
+        revert,
+        rollback,
+        rollout: rollout as RolloutSpec,
+        strategy,
+      },
       { signal },
     );
   },
   releaseChoices: async ({ namespace }, { signal }) => choicesUnder(await store.policy(namespace, { signal })),
-  preflight: ({ defaults, reapply, source, timeoutMs, ...request }, { signal }) =>
+  preflight: ({ defaults, source, timeoutMs, ...request }, { signal }) =>
     store.preflight(
-      { ...contentOf(request), reapply, source },
+      { ...contentOf(request), ...mergeOptionsOf(request), source },
       { defaults: defaults?.map(changeOf), timeoutMs, signal },
     ),
   history: async ({ before, limit, ...scope }, { signal }) => ({
@@ -174,7 +195,7 @@ const releases = (store: ConfigStore, recorded: Recorder): Implementation<Releas
   release: ({ release, ...scope }, { signal }) => store.release(scope, release, { signal }),
   acknowledgement: ({ release, ...scope }, { signal }) => store.acknowledgement(scope, release, { signal }),
   diff: ({ from, to, ...scope }, { signal }) => store.diff(scope, from, to, { signal }),
-  rollback: ({ force, release, rollout, strategy, wait, withSchemas, ...request }, call) =>
+  rollback: ({ force, release, rollout, strategy, wait, withSchemas, withSecrets, ...request }, call) =>
     store.rollback(scopeOf(request), release, {
       ...noteOf(request, call),
       rollout: rollout as RolloutSpec,
@@ -183,9 +204,10 @@ const releases = (store: ConfigStore, recorded: Recorder): Implementation<Releas
       force,
       wait,
       withSchemas,
+      withSecrets,
     }),
-  emergencyRollback: async ({ author, force, reason, release, wait, ...scope }, call) => {
-    const options = { author: call.actor.authorOf(author), force, signal: call.signal, wait };
+  emergencyRollback: async ({ author, force, reason, release, wait, withSecrets, ...scope }, call) => {
+    const options = { author: call.actor.authorOf(author), force, signal: call.signal, wait, withSecrets };
     const result = await store.emergencyRollback(scope, release, reason, options);
     return recorded(scope, call, `made an emergency rollback to release ${release}`, result);
   },

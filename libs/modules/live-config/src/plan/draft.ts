@@ -3,7 +3,7 @@ import { parseInBackground, textCache, valueCache } from '../records/content-cac
 import { encodeContent, type EncodedContent, encodeLargeContent } from '../records/content.js';
 import type { CurrentRelease } from '../records/current-release.js';
 import { convertInBackground, rewriteSecrets, rewriteWorkOf } from '../records/offload.js';
-import type { DocumentEntry, ReleaseRecord, Supply } from '../records/record.js';
+import type { DocumentEntry, ReleaseRecord } from '../records/record.js';
 import type { DocumentChangeInfo, OutsideEdit, ReleaseResult } from '../records/types.js';
 import { Pace } from '../values/background/pace.js';
 import type { TimeBudget } from '../values/background/run-in-background.js';
@@ -26,6 +26,7 @@ import {
 import { type ConfigValue, leavesOf } from '../values/tree.js';
 import { checkNewSchema } from '../values/validation/check-schemas.js';
 import { APPLICATION_SCHEMA } from '../values/validation/schema-check.js';
+import type { NewSupply } from './supplies.js';
 
 /** For each document. */
 const WARNINGS_MAX = 10;
@@ -41,8 +42,9 @@ export interface Draft {
   /** Contents that the release before does not have. */
   readonly contents: readonly EncodedContent[];
   readonly rollbackOf?: number;
-  /** What must be remembered of the file that the draft comes from. */
-  readonly supply?: Supply & { readonly file: string };
+  readonly revertOf?: number | undefined;
+  /** What must be remembered of the source that the draft comes from. */
+  readonly supply?: NewSupply;
   /** What the author should know. It is not stored. */
   readonly findings?: Pick<ReleaseResult, 'kept' | 'warnings'> & {
     readonly undone?: readonly OutsideEdit[];

@@ -2,16 +2,23 @@ import { SCOPE } from '@corral/live-config/testing';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { encodeCurrentRelease } from '../records/current-release.js';
 import { releasePath } from '../records/paths.js';
-import { encodeRecord, encodeRecordZnode, type ReleaseRecord } from '../records/record.js';
+import { encodeRecord, encodeRecordZnode, type ReleaseRecord, type Supply } from '../records/record.js';
 import type { ReleaseRequest, ReleaseResult } from '../records/types.js';
 import { client, stage } from '../store-stage.fake.js';
 import type { ConfigStore } from '../store/config-store.js';
 import { hasChanges, plannedRelease } from '../store/planning/planner.js';
+import { CALLER } from '../store/policy/identity.js';
+import { mergeOptionsOf } from '../store/store-options.js';
 import type { DocumentWrite } from '../values/documents.js';
 import { KeyRing } from '../values/encryption/key-ring.js';
+import { ApprovalRequiredError, RolloutActiveError } from '../values/errors.js';
+import type { Scope } from '../values/names.js';
 import { ScopeReader } from '../znodes/scope-reader.js';
 import type { PlanRequest, ScopePlan } from './types.js';
 
+const ADA = { [CALLER]: 'ada' } as Partial<ReleaseRequest>;
+const CANARY = { rollout: { stages: [{ select: { percent: 1 }, soakMs: 0 }] } };
+const yaml = (content: string): DocumentWrite => ({ name: 'main', format: 'yaml', content });
 const ringOf = (...ids: string[]): KeyRing => new KeyRing(ids.map((id) => ({ id, key: Buffer.alloc(32, id) })));
 let store: ConfigStore;
 beforeEach(() => {
@@ -32,8 +39,36 @@ async function apply(files: Record<string, string>, more: Partial<PlanRequest> =
   const desired = { application: SCOPE.application, documents };
   const [plan] = (await stage.run(store.plan({ namespace: SCOPE.namespace, scopes: [desired], ...more }))).scopes;
   if (plan?.errors.length === 0 && (hasChanges(plan) || plan.news))
-    await stage.run(store.publish({ ...plannedRelease(plan, desired), source: { plan: 'p' }, reapply: more.reapply }));
+    await stage.run(
+      store.publish({ ...plannedRelease(plan, desired), source: { plan: 'p' }, ...mergeOptionsOf(more), ...ADA }),
+    );
   return plan;
+}
+
+/** Applies a folder with one document for each application. */
+async function applyScopes(files: Record<string, string>, more: Partial<PlanRequest> = {}): Promise<void> {
+  const scopes = Object.entries(files).map(([name, content]) => ({
+    application: name === '_defaults' ? undefined : name,
+    documents: [yaml(content)],
+  }));
+  const { hash, scopes: plans } = await stage.run(store.plan({ namespace: SCOPE.namespace, scopes, ...more }));
+  for (const plan of plans) {
+    expect(plan.errors).toEqual([]);
+    const desired = scopes.find(({ application }) => application === plan.scope.application);
+    await stage.run(store.publish({ ...plannedRelease(plan, desired), source: { plan: hash, name: more.source } }));
+  }
+}
+
+async function rewriteRecords(scope: Scope, rewrite: (record: ReleaseRecord) => ReleaseRecord): Promise<void> {
+  const reader = new ScopeReader(client);
+  const paths = reader.paths(scope);
+  const { current } = await reader.current(scope);
+  for (let release = 1; release <= current.lastRelease; release += 1) {
+    const encoded = encodeRecord(rewrite(await reader.recordOf(scope, release)));
+    await client.set(releasePath(paths, release), encodeRecordZnode(encoded));
+    const stable = { release, record: encoded.ref };
+    await client.set(paths.current, encodeCurrentRelease({ ...current, inline: {}, stable }));
+  }
 }
 
 describe('a file', () => {
@@ -55,122 +90,74 @@ describe('a file', () => {
   });
 
   it.each(['file', 'folder'])('keeps an edit, and deletes its keys, after it has become another %s', async (kind) => {
-    const send = (main: string): Promise<unknown> => (kind === 'file' ? publish('new.yaml', main) : apply({ main }));
+    const send = (main: string, more = {}): Promise<unknown> =>
+      kind === 'file' ? publish('new.yaml', main, more) : apply({ main }, more);
     await publish('web.yaml', 'host: a\npool: 5\nold: 1');
     await set('host', 'b', { emergency: 'down' });
-    await send('host: a\npool: 9\nold: 1');
+    await send('host: a\npool: 9\nold: 1', { renamedFrom: 'web.yaml' });
     expect(await values()).toEqual({ host: 'b', pool: 9, old: 1 });
-    await send('host: a');
+    await send('host: a', { renamedFrom: 'web.yaml' });
     expect(await values()).toEqual({ host: 'b' });
   });
 
-  it('replaces the override of another file only by force, and gets its key back when that file drops it', async () => {
+  it('is refused if it sets a key of another source differently, whichever came first', async () => {
     await publish('base.yaml', 'pool: 5\nn: 1');
-    await publish('prod.yaml', 'pool: 20\nm: 1');
-    await publish('base.yaml', 'pool: 5\nn: 2');
-    await expect(publish('base.yaml', 'pool: 6\nn: 2')).rejects.toThrow('prod.yaml');
-    await publish('prod.yaml', 'pool: 21\nm: 1');
-    await publish('prod.yaml', 'm: 1');
-    expect(await values()).toEqual({ pool: 5, n: 2, m: 1 });
-    await publish('prod.yaml', 'pool: 20\nm: 1');
-    await publish('base.yaml', 'pool: 6\nn: 2', { force: true });
-    expect(await values()).toEqual({ pool: 6, n: 2, m: 1 });
-  });
-
-  it('stays beneath its overlay when it gains a key of that, also after a rename', async () => {
-    await publish('base.yaml', 'n: 1\no: 1');
-    await publish('prod.yaml', 'pool: 20\nsize: 20');
-    await publish('base.yaml', 'n: 1\no: 1\npool: 5');
-    await publish('common.yaml', 'n: 1\no: 1\npool: 5');
-    await publish('common.yaml', 'n: 1\no: 1\npool: 5\nsize: 5');
-    await publish('prod.yaml', 'size: 20\nn: 2');
-    expect(await values()).toEqual({ n: 2, o: 1, pool: 5, size: 20 });
-  });
-
-  it.each(['5', '7'])('does not replace a value that its overlay has pinned, and that is now %s', async (now) => {
-    await publish('base.yaml', 'pool: 5\nn: 1');
+    await expect(publish('prod.yaml', 'pool: 20')).rejects.toThrow(
+      /pool in main is 20 in this file, but 5 in the source base.yaml.*--document.*--renamed-from base.yaml/u,
+    );
     await publish('prod.yaml', 'pool: 5\nm: 1');
-    await set('pool', now);
-    await expect(publish('base.yaml', 'pool: 6\nn: 1')).rejects.toThrow('overridden by main:prod.yaml');
-    await publish('base.yaml', 'pool: 6\nn: 1', { force: true });
-    await publish('base.yaml', 'pool: 8\nn: 1');
-    expect(await values()).toEqual({ pool: 8, n: 1, m: 1 });
+    await expect(publish('base.yaml', 'pool: 6\nn: 1')).rejects.toThrow('in the source prod.yaml');
+    await publish('prod.yaml', 'm: 1');
+    expect(await values()).toEqual({ pool: 5, n: 1, m: 1 });
+    await publish('base.yaml', 'pool: 6\nn: 1');
+    expect(await values()).toEqual({ pool: 6, n: 1, m: 1 });
   });
 
-  it('changes its keys after somebody has published a copy of it', async () => {
+  it('is refused if its old name would keep a key that it deletes', async () => {
     await publish('web.yaml', 'a: 1\nb: 1\nc: 1');
-    await publish('copy.yaml', 'a: 1\nb: 1\nc: 1');
-    await publish('web.yaml', 'a: 2\nb: 1\nc: 1');
-    await publish('web.yaml', 'a: 2\nb: 2\nc: 1');
-    expect(await values()).toEqual({ a: 2, b: 2, c: 1 });
+    await expect(publish('new.yaml', 'a: 1\nb: 1')).rejects.toThrow('--renamed-from web.yaml');
+    await publish('new.yaml', 'a: 1\nb: 1\nc: 1');
+    await expect(publish('new.yaml', 'a: 1\nb: 1')).rejects.toThrow('--renamed-from web.yaml');
+    await publish('new.yaml', 'a: 1\nb: 1', { renamedFrom: 'web.yaml' });
+    expect(await values()).toEqual({ a: 1, b: 1 });
   });
 
-  describe.each([
-    ['a fixed folder', (): string => '/etc/shop'],
-    ['a random folder', (run: number): string => `/build/${run}`],
-  ])('outside a repository, in %s', (_, folderOf) => {
-    it('keeps an emergency beside an overlay that has all its keys', async () => {
-      for (const run of [1, 2]) {
-        await publish(`${folderOf(run)}/base.yaml`, 'host: dev\npool: 5');
-        await publish(`${folderOf(run)}/prod.yaml`, 'host: prod\npool: 50');
-        if (run === 1) await set('pool', '7', { emergency: 'down' });
-      }
-      expect(await values()).toEqual({ host: 'prod', pool: 7 });
-    });
-
-    it.each(['prod', 'prod-eu1'])('is not its namesake in the folder of the overlay %s', async (overlay) => {
-      for (const run of [1, 2]) {
-        await publish(`${folderOf(run)}/base/config.yaml`, 'host: dev\npool: 5\nretries: 3');
-        await publish(`${folderOf(run)}/${overlay}/config.yaml`, 'host: prod\npool: 50');
-        if (run === 1) await set('pool', '7', { emergency: 'down' });
-      }
-      expect(await values()).toEqual({ host: 'prod', pool: 7, retries: 3 });
-    });
-
-    it('keeps the keys that its overlay lacks', async () => {
-      for (const run of [1, 2]) {
-        await publish(`${folderOf(run)}/base.yaml`, 'a: 1\nb: 1\nhost: dev\nretries: 3');
-        await publish(`${folderOf(run)}/prod.yaml`, 'a: 1\nb: 1\nhost: prod');
-        expect(await values()).toEqual({ a: 1, b: 1, host: 'prod', retries: 3 });
-      }
-    });
+  it('is refused if it has none of the keys of its namesake, but not in another document', async () => {
+    await publish('common/app.yaml', 'a: 1\nb: 1');
+    await expect(publish('web/app.yaml', 'c: 1')).rejects.toThrow('--source');
+    await publish('web/app.yaml', '', { changes: [{ name: 'web', format: 'yaml', content: 'c: 1' }] });
+    await publish('common/app.yaml', 'a: 1');
+    expect(await values()).toEqual({ a: 1, c: 1 });
   });
 
   it.each([
     ['a random folder', (run: number): string => `/build/${run}/app.yaml`],
-    ['a random name', (run: number): string => `/tmp/app${run}.yaml`],
-    ['mktemp in the checkout', (run: number): string => `shop/web:tmp.GxZWmcv5F${run}.yaml`],
+    ['mktemp', (run: number): string => `/tmp/tmp.GxZWmcv5F${run}.yaml`],
     ['standard input', (): string => '-'],
   ])('deletes its keys, and keeps an edit, if it comes from %s', async (_, nameOf) => {
     await publish(nameOf(1), 'a: 1\nb: 1\nc: 1\nold: 1');
     await set('a', '2');
     await publish(nameOf(2), 'a: 1\nb: 1\nc: 2');
     expect(await values()).toEqual({ a: 2, b: 1, c: 2 });
-    await publish(nameOf(3), 'a: 1\nb: 1');
-    await publish(nameOf(4), 'a: 1');
+    await publish(nameOf(3), 'a: 1');
     expect(await values()).toEqual({ a: 2 });
   });
 
-  it('leaves the keys of another generator on standard input, and deletes its own', async () => {
-    for (const run of [1, 2]) {
-      await publish('-', `tz: UTC\nhost: db\nport: 1\n${run === 1 ? 'old: 1' : ''}`);
-      await publish('-', `tz: UTC\nversion: ${run}`);
-      await publish('-', `single: ${run}`);
-    }
-    expect(await values()).toEqual({ tz: 'UTC', host: 'db', port: 1, version: 2, single: 2 });
+  it('shows both sides of a conflict, but no secret', async () => {
+    await publish('web.yaml', 'admins: [bob, ann]\npw: "{encrypt}leaked"\nn: 1');
+    await set('admins', '["ann"]');
+    await set('pw', 'fresh');
+    const message = await publish('web.yaml', 'admins: [bob, ann, eve]\nn: 1').catch(String);
+    expect(message).toMatch(/\["bob","ann","eve"\].*\["ann"\].*pw in main is deleted.*a secret.*--take admins,pw/u);
+    expect(message).not.toMatch(/leaked|fresh/u);
   });
 
-  it.each([
-    ['-', '-', 'force', { a: 1, b: 1, c: 1, d: 1 }],
-    ['-', '-', 'reapply', { a: 1, b: 1, d: 1 }],
-    ['one.yaml', 'two.yaml', 'force', { a: 1, b: 1, c: 1, d: 1 }],
-    ['one.yaml', 'two.yaml', 'reapply', { a: 1, b: 1, d: 1 }],
-  ])('is refused once if it may be %s or another file %s, and goes on with %s', async (first, second, flag, left) => {
-    await publish(first, 'a: 1\nb: 1\nc: 1');
-    await expect(publish(second, 'a: 1\nb: 1\nd: 1')).rejects.toThrow(/lacks c in main.*--reapply.*--force/);
-    await publish(second, 'a: 1\nb: 1\nd: 1', { [flag]: true });
-    await publish(second, 'a: 1\nb: 1\nd: 1');
-    expect(await values()).toEqual(left);
+  it('has a conflict if its value would replace a section with an edit', async () => {
+    await publish('web.yaml', 'db: { host: a }\nn: 1');
+    await set('db.port', '1');
+    await expect(publish('web.yaml', 'db: none\nn: 1')).rejects.toThrow('--take db.port');
+    await publish('web.yaml', 'db: none\nn: 1', { take: ['db.port'] });
+    expect(await values()).toEqual({ db: 'none', n: 1 });
   });
 
   it('brings back a document that was deleted, but not one that a rollback has taken away', async () => {
@@ -188,7 +175,7 @@ describe('a file', () => {
     const replace = (content: string, more: Partial<ReleaseRequest> = {}): Promise<ReleaseResult> =>
       stage.run(store.publish({ scope: SCOPE, changes: [{ name: 'main', format: 'yaml', content }], ...more }));
     await publish('shared.env', 'HOST=db\nOLD=1');
-    await expect(replace('discount: 5')).rejects.toThrow('every key of main:shared.env');
+    await expect(replace('discount: 5')).rejects.toThrow('every key of shared.env');
     await replace('HOST: other');
     await replace('discount: 5', { expectedRelease: 2 });
     await replace('price: 5');
@@ -227,22 +214,62 @@ describe('a file', () => {
     await set('pw', 'fresh');
     await stage.run(stage.store(client, { keys: ringOf('n', 'k') }).reencrypt(SCOPE));
     store = stage.store(client, { keys: ringOf('n') });
-    await expect(publish('web.yaml', 'pw: "{encrypt}leaked"')).rejects.toThrow('--reapply');
+    await expect(publish('web.yaml', 'pw: "{encrypt}leaked"')).rejects.toThrow('--take pw');
     await publish('web.yaml', 'pw: "{encrypt}fresh"');
   });
 
-  it('is refused after its release has failed, and goes again whole once it has changed', async () => {
-    await publish('web.yaml', 'host: old\npw: old');
-    await publish('web.yaml', 'host: new\npw: bad');
-    await stage.run(store.emergencyRollback(SCOPE, 1, 'crashes', { author: 'corral' }));
-    await expect(publish('web.yaml', 'host: new\npw: bad')).rejects.toThrow('has not changed since release 2');
-    await publish('web.yaml', 'host: new\npw: right');
-    expect(await values()).toEqual({ host: 'new', pw: 'right' });
+  it.each(['a person', 'the watch', 'an abort'])(
+    'repeats a change that %s has undone, once it touches it',
+    async (way) => {
+      await publish('web.yaml', 'host: old\nport: 1\nn: 1');
+      await publish('web.yaml', 'host: new\nport: 2\nn: 1', way === 'an abort' ? CANARY : {});
+      if (way === 'an abort') await stage.run(store.abort(SCOPE, 'crashes'));
+      else
+        await stage.run(
+          store.emergencyRollback(SCOPE, 1, 'crashes', { author: way === 'the watch' ? 'corral' : 'ann' }),
+        );
+      expect(await publish('web.yaml', 'host: new\nport: 2\nn: 1')).toMatchObject({
+        isUnchanged: true,
+        kept: [{}, {}],
+      });
+      for (const n of [2, 3, 4, 5]) {
+        await publish('web.yaml', `host: new\nport: 2\nn: ${n}`);
+        await stage.run(store.collect(SCOPE));
+      }
+      expect(await values()).toEqual({ host: 'old', port: 1, n: 5 });
+      await publish('web.yaml', 'host: new\nport: 3\nn: 5');
+      expect(await values()).toEqual({ host: 'new', port: 3, n: 5 });
+    },
+  );
+
+  it('makes no release without a change, and leaves a rollout alone', async () => {
+    await publish('web.yaml', 'a: 1');
+    await publish('other.yaml', 'b: 1');
+    await set('b', '2');
+    await publish('web.yaml', 'a: 2', CANARY);
+    const again = [await publish('web.yaml', 'a: 2', CANARY), await publish('other.yaml', 'b: 2'), await set('b', '2')];
+    expect(again).toMatchObject([4, 3, 3].map((release) => ({ isUnchanged: true, release: { release } })));
+    await expect(publish('web.yaml', 'a: 1')).rejects.toThrow(RolloutActiveError);
+    await expect(set('a', '2')).rejects.toThrow(RolloutActiveError);
+    await stage.run(store.promote(SCOPE));
+    await stage.run(stage.store(client, { clock: stage.clockAhead(7_200_000) }).collect(SCOPE));
+    await publish('other.yaml', 'b: 1');
+    expect(await values()).toEqual({ a: 2, b: 1 });
+  });
+
+  it.each(['file', 'folder'])('outdates its proposal when the %s no longer asks for it', async (kind) => {
+    const send = (main: string): Promise<unknown> =>
+      kind === 'file' ? publish('web.yaml', main, ADA) : apply({ main });
+    await send('a: 1');
+    await stage.run(store.setPolicy('shop', { requireApproval: true }));
+    await expect(send('a: 2')).rejects.toThrow(ApprovalRequiredError);
+    await send('a: 1');
+    expect(await stage.run(store.approvals.list('shop'))).toMatchObject([{ status: 'outdated' }]);
   });
 
   it('is released again after an emergency has aborted its rollout', async () => {
     await publish('web.yaml', 'a: 1');
-    await publish('web.yaml', 'a: 2', { rollout: { stages: [{ select: { percent: 1 }, soakMs: 0 }] } });
+    await publish('web.yaml', 'a: 2', CANARY);
     await set('b', '1', { emergency: 'down' });
     await publish('web.yaml', 'a: 2');
     expect(await values()).toEqual({ a: 2, b: 1 });
@@ -250,12 +277,37 @@ describe('a file', () => {
 });
 
 describe('a folder', () => {
-  it('deletes a renamed file, and takes an edit along', async () => {
+  it('has a conflict if it moves an edited key, unless the key has its present value there', async () => {
     await apply({ main: 'pw: "{encrypt}leaked"\nn: 1' });
     await set('pw', 'fresh');
-    const plan = await apply({ app: 'pw: "{encrypt}leaked"\nn: 2' });
-    expect([await values(), plan?.drift]).toEqual([{ pw: 'fresh', n: 2 }, [{ document: 'app', name: 'pw' }]]);
+    expect((await apply({ app: 'pw: "{encrypt}leaked"\nn: 2' }))?.errors).toEqual([expect.stringContaining('moved')]);
+    await apply({ app: 'pw: "{encrypt}fresh"\nn: 2' });
+    expect(await values()).toEqual({ pw: 'fresh', n: 2 });
     expect(await stage.run(store.listDocuments(SCOPE))).toMatchObject([{ name: 'app' }]);
+  });
+
+  it('refuses two files that differ in a key, unless their order is stated', async () => {
+    const plan = await apply({ production: 'db: real', test: 'db: memory' });
+    expect(plan?.errors).toEqual([expect.stringMatching(/production and test set db differently.*profile/u)]);
+    expect((await apply({ '2-base': 'db: local', '10-prod': 'db: real' }))?.errors).toHaveLength(1);
+    await apply({ '10-base': 'db: local', '20-prod': 'db: real', other: 'n: 1', same: 'n: 1' });
+    expect(await values()).toEqual({ db: 'real', n: 1 });
+  });
+
+  it('deletes the defaults with their last file', async () => {
+    await applyScopes({ cart: 'a: 1' });
+    await applyScopes({ cart: 'a: 1', _defaults: 'demo: true\nn: 1' });
+    await applyScopes({ cart: 'a: 1' });
+    expect(await values()).toEqual({ a: 1 });
+  });
+
+  it('is refused if it seems to be that of another team, until it has a name', async () => {
+    await applyScopes({ cart: 'a: 1', _defaults: 'level: info\nmail: smtp' });
+    const billing = { billing: 'b: 1', _defaults: 'level: info\nledger: l' };
+    await expect(applyScopes(billing)).rejects.toThrow(/none of the applications.*--source/u);
+    await applyScopes(billing, { source: 'billing' });
+    await applyScopes({ billing: 'b: 1' }, { source: 'billing' });
+    expect(await values()).toEqual({ a: 1, level: 'info', mail: 'smtp' });
   });
 
   it.each([{}, { main: 'm: 1' }] as Record<string, string>[])(
@@ -277,40 +329,32 @@ describe('a folder', () => {
     expect([await values(), await apply({ main: 'a: 1' })]).toEqual([{ a: 1 }, undefined]);
   });
 
-  it('is held back after its release has failed, until one of its files is corrected', async () => {
-    await apply({ db: 'host: old', main: 'pw: old' });
-    await apply({ db: 'host: new', main: 'pw: bad' });
-    await stage.run(store.emergencyRollback(SCOPE, 1, 'crashes', { author: 'corral' }));
-    expect((await apply({ db: 'host: new', main: 'pw: bad' }))?.held).toContain('has not changed since release 2');
-    await apply({ db: 'host: new', main: 'pw: old' });
-    expect(await values()).toEqual({ host: 'new', pw: 'old' });
+  it('repeats all files of an undone change, also one that the change has removed', async () => {
+    await apply({ db: 'host: old', main: 'port: 1' });
+    await apply({ database: 'host: new', main: 'port: 2' });
+    await stage.run(store.rollback(SCOPE, 1));
+    await apply({ database: 'host: new', main: 'port: 3' });
+    expect(await values()).toEqual({ host: 'new', port: 3 });
   });
 
   it('erases no application if it is the wrong one', async () => {
     await apply({ main: 'a: 1\nb: 1' });
     for (const files of [{ other: 'x: 1' }, { main: 'x: 1' }, {}] as Record<string, string>[])
       expect((await apply(files))?.errors).toEqual([expect.stringContaining('may be the wrong one')]);
-    const { scopes } = await stage.run(store.plan({ namespace: SCOPE.namespace, scopes: [], prune: true }));
+    const { scopes } = await stage.run(
+      store.plan({ namespace: SCOPE.namespace, scopes: [], prune: true, force: true }),
+    );
     expect([scopes[0]?.errors, await values()]).toEqual([[expect.stringContaining('--all')], { a: 1, b: 1 }]);
   });
 });
 
 describe('on data of 0.6.0', () => {
   /** Rewrites the records without the fields that 0.6.0 did not have. */
-  async function as060(more: Record<number, Partial<ReleaseRecord>> = {}): Promise<void> {
-    const reader = new ScopeReader(client);
-    const paths = reader.paths(SCOPE);
-    const { current } = await reader.current(SCOPE);
-    for (let release = 1; release <= current.lastRelease; release += 1) {
-      const { file: _file, supplied: _supplied, ...record } = await reader.recordOf(SCOPE, release);
-      const encoded = encodeRecord({ ...record, ...more[release] });
-      await client.set(releasePath(paths, release), encodeRecordZnode(encoded));
-      await client.set(
-        paths.current,
-        encodeCurrentRelease({ ...current, inline: {}, stable: { release, record: encoded.ref } }),
-      );
-    }
-  }
+  const as060 = (more: Record<number, Partial<ReleaseRecord>> = {}): Promise<void> =>
+    rewriteRecords(SCOPE, ({ file: _file, supplied: _supplied, ...record }) => ({
+      ...record,
+      ...more[record.release],
+    }));
 
   it('a file deletes nothing, and does not bring back a value that was replaced', async () => {
     await publish('web.yaml', 'pw: leaked\nn: 1\nold: 1');
@@ -331,47 +375,64 @@ describe('on data of 0.6.0', () => {
   });
 });
 
-it.each([1, 2, 3, 4])('changes no key unless somebody has changed it: seed %i', async (seed) => {
-  let state = seed * 7919;
-  const below = (count: number): number => (state = (state * 48_271) % 2_147_483_647) % count;
-  type Values = Record<string, string>;
-  const textOf = (file: Values): string =>
-    Object.entries(file)
-      .map(([key, value]) => `${key}: "${key.endsWith('0') ? '{encrypt}' : ''}${value}"\n`)
-      .join('');
-  // The folder has the keys f0 to f3, in a file that it sometimes renames, and two single files have a0 to a3 and b0 to b3.
-  const files: Record<string, Values> = { f: { fs: 'v' }, a: { as: 'v' }, b: { bs: 'v' } };
-  const sent: Record<string, Values> = { f: {}, a: {}, b: {} };
-  const history: Values[] = [];
-  let [expected, name] = [{} as Values, 'app'];
-  for (let step = 0; step < 60; step += 1) {
-    const owner = 'fab'[below(3)]!;
-    const [key, value, action] = [`${owner}${below(4)}`, `v${step}`, below(10)];
-    const file = files[owner]!;
-    if (action < 6) {
-      if (action < 3) file[key] = value;
-      if (action === 3) Reflect.deleteProperty(file, key);
-      // A rollback across a rename would bring back a file that the folder no longer has.
-      if (action === 4 && owner === 'f') [name, history.length] = [`n${step}`, 0];
-      await (owner === 'f' ? apply({ [name]: textOf(file) }) : publish(`${owner}.yaml`, textOf(file)));
-      for (const each of Object.keys({ ...file, ...sent[owner] })) {
-        if (file[each] === sent[owner]![each]) continue;
-        if (file[each] === undefined) Reflect.deleteProperty(expected, each);
-        else expected[each] = file[each];
-      }
-      sent[owner] = { ...file };
-    } else if (action < 9) {
-      const edited = key in expected ? key : `hand${below(3)}`;
-      await set(edited, value, action === 8 ? { emergency: 'incident' } : {});
-      expected[edited] = value;
-    } else {
-      const release = (await stage.run(store.status(SCOPE))).release - 1;
-      if (history[release] === undefined) continue;
-      await stage.run(store.rollback(SCOPE, release));
-      expected = { ...history[release] };
-    }
-    history[(await stage.run(store.status(SCOPE))).release] = { ...expected };
-    if (step % 10 === 9) await stage.run(store.collect(SCOPE));
-    expect([step, await values()]).toEqual([step, expected]);
-  }
+describe('on data of 0.7.0', () => {
+  /** Gives the sources the ids that 0.7.0 stored, and drops what it did not record. */
+  const as070 = (ids: Record<string, string>, more: Record<string, Partial<Supply>> = {}, scope: Scope = SCOPE) =>
+    stage.run(
+      rewriteRecords(scope, (record) => {
+        const supplies = Object.entries(record.supplied ?? {}).map(([id, { documents, schemas }]) => [
+          ids[id] ?? id,
+          { documents, schemas, ...more[id] },
+        ]);
+        if (!record.file) return record;
+        return { ...record, file: ids[record.file] ?? record.file, supplied: Object.fromEntries(supplies) as never };
+      }),
+    );
+
+  it.each([
+    ['main:acme/config:deploy/web.yaml', '/new/path/web.yaml'],
+    ['main:-:/0123abcd', '-'],
+    ['main:acme/config:/tmp/tmp.GxZWmcv5F1.yaml', '/tmp/tmp.hTr5Wq0aZ2.yaml'],
+  ])('the file %s goes on as %s, with its edit and its undone change', async (stored, path) => {
+    await publish('x', 'host: old\nport: 1\npool: 5\nold: 1');
+    await set('pool', '7');
+    await publish('x', 'host: new\nport: 2\npool: 5\nold: 1');
+    await stage.run(store.rollback(SCOPE, 2));
+    await as070({ 'main:x': stored });
+    expect((await publish(path, 'host: new\nport: 2\npool: 5\nold: 1')).isUnchanged).toBe(true);
+    await publish(path, 'host: new\nport: 3\npool: 5');
+    expect(await values()).toEqual({ host: 'new', port: 3, pool: 7 });
+  });
+
+  it('files of one name stay apart, and an overlay keeps its keys', async () => {
+    await publish('x', 'host: dev\nretries: 3');
+    await publish('y', 'host: prod', { take: ['host'] });
+    await as070({ 'main:x': 'main:acme/config:base/app.yaml', 'main:y': 'main:acme/config:prod/app.yaml' });
+    await publish('/ci/7/base/app.yaml', 'host: dev\nretries: 4');
+    await publish('/ci/7/prod/app.yaml', 'host: prod-2');
+    await expect(publish('/ci/8/base/app.yaml', 'host: dev-2\nretries: 4')).rejects.toThrow('--document');
+    await expect(publish('/ci/8/app.yaml', 'host: other')).rejects.toThrow('--source NAME --renamed-from');
+    await publish('prod', 'host: prod-3', { renamedFrom: 'main:acme/config:prod/app.yaml' });
+    expect(await values()).toEqual({ host: 'prod-3', retries: 4 });
+  });
+
+  it('a file that was taken for the predecessor of its overlay stays beneath it', async () => {
+    await publish('x', 'a: 1\nlogin: true\nhost: dev');
+    await publish('y', 'a: 1\nlogin: true\nhost: prod', { take: ['host'] });
+    await as070({ 'main:x': 'main:r:.env', 'main:y': 'main:r:.env.prod' }, { 'main:y': { replaces: ['main:r:.env'] } });
+    await expect(publish('.env', '', { changes: [yaml('a: 1\nlogin: false\nhost: dev')] })).rejects.toThrow(
+      '--document',
+    );
+    expect(await values()).toEqual({ a: 1, login: true, host: 'prod' });
+  });
+
+  it('the folders of two teams go on, and only the one that had the defaults deletes them', async () => {
+    await applyScopes({ cart: 'a: 1', _defaults: 'mail: smtp' });
+    await stage.run(store.publish({ scope: 'shop/billing', changes: [yaml('b: 1')], source: { plan: 'other' } }));
+    await as070({}, {}, { namespace: 'shop' });
+    await applyScopes({ billing: 'b: 2' });
+    expect(await values()).toEqual({ a: 1, mail: 'smtp' });
+    await applyScopes({ cart: 'a: 1' });
+    expect(await values()).toEqual({ a: 1 });
+  });
 });

@@ -1,13 +1,15 @@
 /** The two arguments of `plan`. */
 import type { CurrentRelease } from '../records/current-release.js';
 import type { DocumentEntry, ReleaseRecord } from '../records/record.js';
-import type { ReleaseRequest } from '../records/types.js';
+import type { DocumentKeyName, MergeOptions, ReleaseRequest } from '../records/types.js';
 import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
 import type { KeyRing } from '../values/encryption/key-ring.js';
 import type { SecretMemory } from '../values/encryption/secret-rule.js';
 import type { DeclaredKeys } from '../values/keys/declared-keys.js';
 import type { Scope } from '../values/names.js';
+import type { Draft } from './draft.js';
 import type { KeyLayer } from './key-layers.js';
+import type { PastRelease } from './lineage.js';
 import type { Supplies } from './supplies.js';
 
 export type Change = Pick<
@@ -19,10 +21,28 @@ export type Change = Pick<
   | 'file'
   | 'force'
   | 'isVerbatim'
-  | 'reapply'
+  | keyof MergeOptions
+  | 'revert'
   | 'schemas'
   | 'source'
 >;
+
+/** A return to the documents of an earlier release. */
+export interface Rollback {
+  readonly target: ReleaseRecord;
+  readonly withSchemas?: boolean | undefined;
+  readonly withSecrets?: boolean | undefined;
+  /** Whether restored values are encrypted if their keys have become secret since. */
+  readonly mayEncrypt: boolean;
+}
+
+/** A change that was planned on the release `base`, and has waited for its approval. */
+export interface Proposed {
+  readonly draft: Draft;
+  readonly base: number;
+  /** The keys that it changes. Without them, it fits only its own base. */
+  readonly keys: readonly DocumentKeyName[] | undefined;
+}
 
 /**
  * What a plan may ask about its scope. Most changes need few of the answers, so they are not read ahead. The store answers from znodes, in
@@ -35,6 +55,8 @@ export interface LookUp {
   content(entry: DocumentEntry): Promise<string>;
   /** The result is `undefined` if the release is damaged, or no longer kept. */
   record(release: number): Promise<ReleaseRecord | undefined>;
+  /** The retained releases that lead to `base`, newest first, each with what has become of it. */
+  lineage(base: number): AsyncIterable<PastRelease>;
   schemas(record: ReleaseRecord): Promise<Map<string, unknown>>;
   /** The documents that an application inherits, including those of a running rollout. */
   inherited(): Promise<EncryptableDocument[]>;

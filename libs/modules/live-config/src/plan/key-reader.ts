@@ -7,9 +7,9 @@ import { type ChangedKey, changedKeysOf, differingNames, type FlatKeys, flatKeys
 import { documentId } from '../values/names.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 import { type Draft, inlineOf } from './draft.js';
-import type { SecretsContext, State } from './inputs.js';
-import { placedKeysOf, type PlacedValue } from './merge-keys.js';
-import { valuesOf, WHOLE_DOCUMENT } from './restore-keys.js';
+import type { SecretsContext } from './inputs.js';
+import { placedKeysOf, type PlacedValue, WHOLE_DOCUMENT } from './merge-keys.js';
+import { valuesOf } from './restore-keys.js';
 import { unlessUnreadable } from './secret-holders.js';
 
 /** Reads documents as keys in the clear, and parses each only once. It lives for one plan, because it holds secrets. */
@@ -91,8 +91,11 @@ export interface Side {
   readonly keys: Map<string, PlacedValue>;
 }
 
-export const sideOf = async (entry: DocumentEntry | undefined, state: State): Promise<Side> =>
-  reveal(entry && (await state.lookUp.intact([entry]))[0], state);
+export const sideOf = async (entry: DocumentEntry | undefined, context: SecretsContext): Promise<Side> =>
+  reveal(entry && (await context.lookUp.intact([entry]))[0], context);
+
+export const entryIn = (holder: Pick<Draft, 'documents'> | undefined, id: string): DocumentEntry | undefined =>
+  holder?.documents.find((each) => documentId(each) === id);
 
 /** A secret that cannot be decrypted keeps its ciphertext. */
 export async function reveal(

@@ -1,6 +1,7 @@
 /**
- * A file changes only what has changed in that file. Its documents are merged with the stored ones as in git, and the common ancestor is
- * what the file has last supplied. `supplies.ts` remembers that, and `merge-keys.ts` has the rule for one key.
+ * A source changes only what has changed in it. Its documents are merged with the stored ones as in git, and the common ancestor is what the
+ * source has last supplied. `supplies.ts` remembers that, `merge-keys.ts` has the rules for one key, and `undone-changes.ts` adds the keys
+ * that a rollback has taken back.
  */
 import { rewriteSecrets } from '../records/offload.js';
 import type { DocumentEntry, Supply } from '../records/record.js';
@@ -10,159 +11,226 @@ import { isSame } from '../values/diff/masked-diff.js';
 import { hasEncryptedValues } from '../values/encryption/encrypted-document.js';
 import { isEncrypted } from '../values/encryption/encrypted-value.js';
 import { InvalidInputError } from '../values/errors.js';
-import { describeScope, documentId } from '../values/names.js';
-import { type PreparedChange, type PreparedWrite, prepareWrite } from './draft.js';
+import { documentId } from '../values/names.js';
+import { type Conflict, conflictError } from './conflicts.js';
+import { type PreparedChange, prepareWrite } from './draft.js';
 import type { Change, State } from './inputs.js';
-import { reveal, type Side, sideOf } from './key-reader.js';
-import { isSameValue, mergeKeys, type PlacedKeys } from './merge-keys.js';
-import { haveSameValues, WHOLE_DOCUMENT, withKeys } from './restore-keys.js';
+import { entryIn, reveal, type Side, sideOf } from './key-reader.js';
+import {
+  type ForeignValue,
+  isCompound,
+  isSameValue,
+  type KeyConflict,
+  mergeKeys,
+  type PlacedKeys,
+  type PlacedValue,
+  type Resolution,
+  WHOLE_DOCUMENT,
+} from './merge-keys.js';
+import { haveSameValues, withKeys } from './restore-keys.js';
 import { unlessUnreadable } from './secret-holders.js';
-import { filesInForce, FOLDER } from './supplies.js';
+import { checkIsNoRename, checkIsSameSource } from './source-doubts.js';
+import { describeSource, type Source } from './sources.js';
+import { sourcesInForce } from './supplies.js';
+import { findUndoneReleases, readUndoneChange, repeatedChanges, type UndoneChange } from './undone-changes.js';
 
-export interface MergedFile {
+export interface MergedFile extends Pick<Supply, 'asOf' | 'undone'> {
   readonly changes: readonly PreparedChange[];
   readonly kept: readonly DocumentKeyName[];
-  /** The documents that differ from what is remembered of the file. */
+  /** The documents that differ from what is remembered of the source. */
   readonly news: readonly PreparedChange[];
-  readonly replaces: Supply['replaces'];
-  /** A release with exactly this file that Corral has taken back. */
-  readonly failedRelease: number | undefined;
 }
 
 /** The versions of one document. */
-interface Versions extends Readonly<Record<'file' | 'present' | 'supplied', Side>> {
+export interface Versions extends Readonly<Record<'file' | 'present' | 'supplied', Side>> {
   readonly id: string;
-  readonly change: PreparedChange;
+  /** It is absent for a document that takes part only because an undone change is repeated in it. */
+  readonly change: PreparedChange | undefined;
   /** How the document is remembered. */
   readonly entry: DocumentEntry | undefined;
+  /** What the other sources have supplied to the document, by their ids. */
+  readonly others: ReadonlyMap<string, PlacedKeys>;
 }
 
-/** Another file, with the keys that it has supplied to each document. */
-interface Neighbour {
-  readonly name: string;
-  readonly documents: ReadonlyMap<string, PlacedKeys>;
-  /** A file that was first published after this one is its overlay. */
-  readonly isOverlay: boolean;
-  /** Whether it was taken for a new name of this file. */
-  readonly isCopy: boolean;
-}
-
-/** `changes` are documents of the file, and the deletions of those that it no longer has. @throws InvalidInputError */
+/** `changes` are documents of the source, and the deletions of those that it no longer has. @throws InvalidInputError */
 export async function mergeFile(
-  file: string,
+  source: Source,
+  last: Supply | undefined,
   changes: readonly PreparedChange[],
-  { force = false, reapply = false }: Change,
+  change: Change,
   state: State,
 ): Promise<MergedFile> {
-  const { byFile } = state.supplies;
+  const { force = false, reapply = false } = change;
   const all: Versions[] = [];
-  for (const change of changes) {
-    const { id } = change;
-    const entry = entryIn(byFile[file], id);
-    const [supplied, present] = [await sideOf(entry, state), await sideOf(entryIn(state.base, id), state)];
-    all.push({ id, change, entry, supplied, present, file: await reveal(change.entry && change.stored, state) });
-  }
+  for (const each of changes) all.push(await readVersions(each.id, each, source, last, state));
   const news: PreparedChange[] = [];
-  for (const each of all) if (!(await isRemembered(each, byFile[file], state))) news.push(each.change);
-  if (!reapply) checkIsSameFile(all, byFile[file], state);
-  // A moved key is taken out of its old document, so the stored keys are copied first.
-  const stored = new Map(all.map(({ id, present }) => [id, new Map(present.keys)]));
-  if (!reapply) for (const each of all) await completeAncestor(each, all, byFile[file], state);
-  const files = await neighboursOf(file, state);
-  const predecessors = files.filter((each) => isPredecessor(each, all));
-  const isTakeover = reapply && !(file in byFile);
-  const neighbours = files.filter((each) => !isTakeover || !predecessors.includes(each));
-  if (!reapply && !force) for (const each of all) respectOverrides(each, neighbours);
+  for (const each of all)
+    if (source.renames !== undefined || !(await isRemembered(each, last, state))) news.push(each.change!);
+  if (!reapply) checkIsSameSource(source, all, last, state);
+  if (!reapply && !force) for (const each of all) checkIsNoRename(source, each, state);
+  for (const each of reapply ? [] : all) await completeAncestorOf060(each, last, state);
+  const { repeated, ...memory } = await findRepeated(source, last, all, news.length > 0 || reapply, reapply, state);
+  const repeatedKeys = repeated.flatMap(({ keys }) => keys);
+  for (const id of new Set(repeatedKeys.map(({ document }) => document)))
+    if (all.every((each) => each.id !== id)) all.push(await readVersions(id, undefined, source, last, state));
   const merged = { changes: [] as PreparedChange[], kept: [] as DocumentKeyName[] };
+  const conflicts: Conflict[] = [];
   for (const each of all) {
-    const { change, entry, file: wanted, id, present, supplied } = each;
-    const others = new Map(neighbours.flatMap(({ documents }) => [...(documents.get(id) ?? [])]));
-    // A key that comes from another file with the same value has only moved, as in a rename, so an edit by hand stays.
-    for (const [name, other] of present.document ? others : [])
-      if (!supplied.keys.has(name) && isSameValue(other.value, wanted.keys.get(name)?.value))
-        supplied.keys.set(name, other);
-    // A deletion of what the file has never supplied is meant for the whole document.
-    const isWhole = entry === undefined && change.entry === undefined;
-    const sides = { file: wanted.keys, supplied: supplied.keys, present: present.keys, others };
-    const { kept, keys } = mergeKeys(sides, reapply || isWhole);
-    const isMixed = keys.has(WHOLE_DOCUMENT) && keys.size > 1;
+    const { file, id, present, supplied } = each;
+    const others = foreignValuesOf(each, source, state);
+    const sides = {
+      file: file.keys,
+      supplied: supplied.keys,
+      present: present.keys,
+      others,
+      repeated: new Map(repeatedKeys.filter((key) => key.document === id).map((key) => [key.name, key.restored])),
+      unreadable: unreadableKeysOf(each, state),
+    };
+    const result = mergeKeys(sides, resolutionOf(each, all, change));
+    conflicts.push(...result.conflicts.map((one) => describedConflict(one, each, others.get(one.name))));
+    const isMixed = result.keys.has(WHOLE_DOCUMENT) && result.keys.size > 1;
     if (isMixed && !reapply)
       throw new InvalidInputError(
         id,
         'cannot hold both a plain text and keys; name another document with --document, or replace it with --reapply',
       );
-    if (!isMixed) merged.kept.push(...kept.map((name) => ({ document: id, name })));
-    const isAsWritten = isMixed || (kept.length === 0 && haveSameValues(keys, wanted.keys));
-    const isUntouched =
-      isSame(wanted.document, present.document) || (!reapply && isSame(wanted.document, supplied.document));
-    if (haveSameValues(keys, stored.get(id)!) && (isUntouched || !isAsWritten)) continue;
-    if (isAsWritten) merged.changes.push(...(change.entry === undefined && !present.document ? [] : [change]));
-    else merged.changes.push(await writeKeys(each, keys, state));
+    if (!isMixed) merged.kept.push(...result.kept.map((name) => ({ document: id, name })));
+    if (conflicts.length === 0)
+      merged.changes.push(...(await changesOf(each, isMixed ? file.keys : result.keys, reapply, state)));
   }
-  if (file === FOLDER && file in byFile) merged.changes = await adoptEdits(merged.changes, all, neighbours, state);
-  const replaces = [
-    ...(byFile[file]?.replaces ?? []).filter((name) => name in byFile),
-    ...predecessors.map(({ name }) => name),
-  ];
-  const failedRelease = reapply ? undefined : await findFailure(file, all, news, state);
-  return { ...merged, news, replaces, failedRelease };
+  if (source.isFolder && last !== undefined && conflicts.length === 0)
+    merged.changes = await adoptEdits(merged.changes, all, { source, last, change, conflicts }, state);
+  if (conflicts.length > 0) throw conflictError(source, conflicts);
+  return { ...merged, ...memory, news };
 }
 
-/** Returns the other files that hold keys in the scope, with the strongest one last. */
-async function neighboursOf(file: string, state: State): Promise<Neighbour[]> {
-  const order = Object.keys(state.supplies.byFile);
-  const neighbours: Neighbour[] = [];
-  for (const [name, supply] of filesInForce(state.supplies)) {
-    if (name === file) continue;
-    const documents = new Map<string, PlacedKeys>();
-    for (const entry of supply.documents) documents.set(documentId(entry), (await sideOf(entry, state)).keys);
-    const isOverlay = order.includes(file) && order.indexOf(name) > order.indexOf(file);
-    neighbours.push({ name, documents, isOverlay, isCopy: supply.replaces?.includes(file) === true });
+async function readVersions(
+  id: string,
+  change: PreparedChange | undefined,
+  source: Source,
+  last: Supply | undefined,
+  state: State,
+): Promise<Versions> {
+  const entry = entryIn(last, id);
+  const supplied = await sideOf(entry, state);
+  const file = await (change === undefined ? sideOf(entry, state) : reveal(change.entry && change.stored, state));
+  const others = new Map<string, PlacedKeys>();
+  for (const [other, supply] of sourcesInForce(state.supplies)) {
+    if (other === source.id) continue;
+    const { keys } = await sideOf(entryIn(supply, id), state);
+    if (other !== source.renames) others.set(other, keys);
+    // A source may have been published under both names before it was renamed.
+    else for (const [name, value] of keys) if (!supplied.keys.has(name)) supplied.keys.set(name, value);
   }
-  return neighbours;
+  return { id, change, entry, supplied, file, present: await sideOf(entryIn(state.base, id), state), others };
 }
 
-/** Nobody tells Corral that a file has gone, so it recognizes a rename as git does: the new file has more than half of the old one. */
-function isPredecessor({ documents }: Neighbour, all: readonly Versions[]): boolean {
-  const matches = [...documents].flatMap(([id, keys]) => {
-    const own = all.find((each) => each.id === id)?.file.keys;
-    return [...keys].map(([name, { value }]) => isSameValue(value, own?.get(name)?.value));
-  });
-  return matches.filter(Boolean).length * 2 > matches.length;
+/** Of several other sources of a key, the one that was first published last counts. */
+function foreignValuesOf({ others }: Versions, source: Source, { supplies }: State): Map<string, ForeignValue> {
+  const order = Object.keys(supplies.byId);
+  const values = new Map<string, ForeignValue>();
+  for (const [id, keys] of others) {
+    const origin = {
+      source: describeSource(id, supplies),
+      isLater: order.indexOf(id) > order.indexOf(source.renames ?? source.id),
+    };
+    for (const [name, value] of keys) values.set(name, { ...value, ...origin });
+  }
+  return values;
 }
 
-/**
- * The other file has not changed, so it would never bring its value back. A new key goes beneath an overlay that has it, and the change of
- * an overridden key is refused. @throws InvalidInputError
- */
-function respectOverrides({ file, id, present, supplied }: Versions, neighbours: readonly Neighbour[]): void {
-  for (const { documents } of neighbours.filter(({ isOverlay }) => isOverlay))
-    for (const name of documents.get(id)?.keys() ?? [])
-      if (file.keys.has(name) && present.keys.has(name) && !supplied.keys.has(name))
-        supplied.keys.set(name, file.keys.get(name)!);
-  for (const [name, { value: last }] of supplied.keys) {
-    const [wanted, now] = [file, present].map(({ keys }) => keys.get(name)?.value);
-    if (wanted === undefined || now === undefined) continue;
-    if (isSameValue(wanted, last) || isSameValue(now, wanted)) continue;
-    const other = neighbours.find(({ documents, isCopy, isOverlay }) => {
-      const own = documents.get(id)?.get(name)?.value;
-      const [isInForce, isOwnInForce] = [isSameValue(now, last), isSameValue(now, own)];
-      // An overlay also holds a key that it repeats, or that was edited since, until `--force` puts this file's value in force.
-      return isOverlay && !isCopy && own !== undefined ? isOwnInForce || !isInForce : isOwnInForce && !isInForce;
-    });
-    if (other !== undefined)
-      throw new InvalidInputError(
-        name || id,
-        `is overridden by ${other.name}; remove the key from one of the two, or replace the override with --force`,
-      );
-  }
+function resolutionOf(
+  { change, entry, file, id, present }: Versions,
+  all: readonly Versions[],
+  { keep = [], reapply = false, take = [] }: Change,
+): Resolution {
+  // A key that moves to another file with its present value loses nothing.
+  const movesWithEdit = (name: string): boolean =>
+    !file.keys.has(name) &&
+    all.some(
+      (other) =>
+        other.file.document?.profile === present.document?.profile &&
+        !other.supplied.keys.has(name) &&
+        isSameValue(other.file.keys.get(name)?.value, present.keys.get(name)?.value),
+    );
+  return {
+    // A deletion of what the source has never supplied is meant for the whole document.
+    reapply: reapply || (change !== undefined && change.entry === undefined && entry === undefined),
+    sideOf: (name) => {
+      if (take.includes(name || id) || (name !== WHOLE_DOCUMENT && movesWithEdit(name))) return 'file';
+      return keep.includes(name || id) ? 'present' : undefined;
+    },
+  };
+}
+
+function describedConflict(
+  conflict: KeyConflict,
+  { file, id, present, supplied }: Versions,
+  other?: ForeignValue,
+): Conflict {
+  return {
+    ...conflict,
+    document: id,
+    wanted: file.keys.get(conflict.name)?.value,
+    now: present.keys.get(conflict.name)?.value,
+    other,
+    isConcealed: [file, present, supplied].some(({ document }) => document?.encrypted === true),
+  };
+}
+
+/** Finds the undone changes that the source touches, and what must be remembered of the others. */
+async function findRepeated(
+  source: Source,
+  last: Supply | undefined,
+  all: readonly Versions[],
+  hasNews: boolean,
+  reapply: boolean,
+  state: State,
+): Promise<Pick<Supply, 'asOf' | 'undone'> & { readonly repeated: readonly UndoneChange[] }> {
+  if (last === undefined) return { repeated: [], asOf: state.base.release };
+  if (!hasNews) return { repeated: [], asOf: last.asOf, undone: last.undone };
+  const { asOf, releases } = await findUndoneReleases(source.id, last, state.lookUp.lineage(state.base.release));
+  if (reapply) return { repeated: [], asOf };
+  const undone: UndoneChange[] = [];
+  for (const past of releases) undone.push(await readUndoneChange(past, state));
+  const valueOf = (
+    side: 'file' | 'present' | 'supplied',
+    { document, name }: DocumentKeyName,
+  ): PlacedValue | undefined => all.find(({ id }) => id === document)?.[side].keys.get(name);
+  const isTouched = (key: DocumentKeyName): boolean =>
+    !isSameValue(valueOf('file', key)?.value, valueOf('supplied', key)?.value);
+  // 0.7.0 did not record which changes a source had repeated, so a key counts only while it has the value of the rollback.
+  const isStillUndone = (key: UndoneChange['keys'][number]): boolean =>
+    last.asOf !== undefined || isSameValue(valueOf('present', key)?.value, key.restored?.value);
+  const open = undone.filter(({ keys }) => keys.length > 0 && keys.every(isStillUndone));
+  const repeated = repeatedChanges(open, isTouched);
+  const left = open.filter((each) => !repeated.includes(each)).map(({ release }) => release);
+  return { repeated, asOf, ...(left.length > 0 && { undone: left }) };
+}
+
+/** Returns the change that gives a document the merged keys, unless it has them already. */
+async function changesOf(each: Versions, keys: PlacedKeys, reapply: boolean, state: State): Promise<PreparedChange[]> {
+  const { change, file, present, supplied } = each;
+  const isAsWritten = haveSameValues(keys, file.keys);
+  const isUntouched = isSame(file.document, present.document) || (!reapply && isSame(file.document, supplied.document));
+  if (haveSameValues(keys, present.keys) && (isUntouched || !isAsWritten)) return [];
+  if (!isAsWritten || change === undefined) return [await writeKeys(each, keys, state)];
+  return change.entry === undefined && present.document === undefined ? [] : [change];
+}
+
+interface Adoption {
+  readonly source: Source;
+  readonly last: Supply;
+  readonly change: Change;
+  /** Receives the conflicts. */
+  readonly conflicts: Conflict[];
 }
 
 /** An edit puts a new key into `main`. Once another file of the folder gains that key, it leaves `main`, where it would outlive the file's. */
 async function adoptEdits(
   changes: PreparedChange[],
   all: readonly Versions[],
-  neighbours: readonly Neighbour[],
+  { change: { keep = [], reapply = false, take = [] }, conflicts, last, source }: Adoption,
   state: State,
 ): Promise<PreparedChange[]> {
   let result = changes;
@@ -170,27 +238,27 @@ async function adoptEdits(
     const id = documentId({ name: 'main', profile });
     const gained = all
       .filter((each) => each.id !== id && each.file.document?.profile === profile)
-      .flatMap(({ file, supplied }) =>
-        [...file.keys.keys()].filter((name) => name !== WHOLE_DOCUMENT && !supplied.keys.has(name)),
-      );
+      .flatMap((each) => [...each.file.keys].map(([name, { value }]) => ({ name, value, holder: each })))
+      .filter(({ holder, name }) => name !== WHOLE_DOCUMENT && !holder.supplied.keys.has(name));
     if (gained.length === 0) continue;
-    const file =
-      all.find((each) => each.id === id)?.file ?? (await sideOf(entryIn(state.supplies.byFile[FOLDER], id), state));
+    const main = all.find((each) => each.id === id) ?? (await readVersions(id, undefined, source, last, state));
     const change = changes.find((each) => each.id === id);
-    const present = await (change
-      ? reveal(change.entry && change.stored, state)
-      : sideOf(entryIn(state.base, id), state));
-    const holders = [file.keys, ...neighbours.map(({ documents }) => documents.get(id))];
-    const edited = gained.filter((name) => present.keys.has(name) && holders.every((keys) => keys?.has(name) !== true));
-    if (edited.length === 0) continue;
-    for (const name of edited) present.keys.delete(name);
-    result = [...result.filter((each) => each.id !== id), await writeKeys({ id, file, present }, present.keys, state)];
+    const present = change === undefined ? main.present : await reveal(change.entry && change.stored, state);
+    const keys = new Map(present.keys);
+    const holders = [main.file.keys, ...main.others.values()];
+    for (const { holder, name, value } of gained) {
+      const now = keys.get(name)?.value;
+      if (now === undefined || keep.includes(name) || holders.some((each) => each.has(name))) continue;
+      const isContested = [now, value].some(isCompound) && !isSameValue(now, value);
+      if (isContested && !reapply && !take.includes(name))
+        conflicts.push(describedConflict({ name, kind: 'changed' }, { ...main, file: holder.file }));
+      keys.delete(name);
+    }
+    if (keys.size < present.keys.size)
+      result = [...result.filter((each) => each.id !== id), await writeKeys({ ...main, present }, keys, state)];
   }
   return result;
 }
-
-const entryIn = (holder: Pick<Supply, 'documents'> | undefined, id: string): DocumentEntry | undefined =>
-  holder?.documents.find((each) => documentId(each) === id);
 
 /** The memory is renewed after a rotation of the encryption key too, because it would be unreadable once the old key is retired. */
 async function isRemembered(
@@ -206,26 +274,18 @@ async function isRemembered(
   return renewed?.content === stored.content;
 }
 
-/** A wrong folder, or another file of the same name, looks like one that has deleted everything. `{}` asks for that. */
-function checkIsSameFile(all: readonly Versions[], supply: Supply | undefined, { scope }: State): void {
-  if (supply === undefined || supply.documents.length > all.filter(({ entry }) => entry).length) return;
-  const [before, after] = (['supplied', 'file'] as const).map((side) =>
-    all.flatMap((each) => [...each[side].keys.keys()]),
-  );
-  const stays = all.filter(({ entry, file }) => entry && file.document);
-  const isRewritten = stays.length > 0 && (before!.length === 1 || after!.length === 0);
-  const names = new Set(after);
-  if (before!.length === 0 || isRewritten || before!.some((name) => names.has(name))) return;
-  throw new InvalidInputError(
-    describeScope(scope),
-    'would lose every key that the file or folder has supplied, so it may be the wrong one; if it is right, pass --reapply',
-  );
+/** The remembered document may be damaged, or encrypted with a key that has been retired. */
+function unreadableKeysOf({ entry, file, supplied }: Versions, state: State): Set<string> {
+  if (state.keys === undefined || entry === undefined) return new Set();
+  if (supplied.document === undefined || isEncrypted(supplied.document.content)) return new Set(file.keys.keys());
+  if (!hasEncryptedValues(supplied.document.content)) return new Set();
+  const isSealed = (name: string): boolean => hasEncryptedValues(JSON.stringify(supplied.keys.get(name)?.value ?? ''));
+  return new Set([...file.keys.keys()].filter(isSealed));
 }
 
-/** Fills in what the remembered document does not say about a key. @throws InvalidInputError if that cannot be known */
-async function completeAncestor(
-  { entry, file, id, present, supplied }: Versions,
-  all: readonly Versions[],
+/** 0.6.0 did not remember a file, so a value that the document has had before counts as supplied, and does not replace a later one. */
+async function completeAncestorOf060(
+  { entry, file, id, supplied }: Versions,
   supply: Supply | undefined,
   state: State,
 ): Promise<void> {
@@ -234,27 +294,9 @@ async function completeAncestor(
     if (documentId(each) === id) earlier.push(await sideOf(each, state));
   const unknown = (supply?.unknown ?? []).filter(({ document }) => document === id).map(({ name }) => name);
   for (const name of unknown) if (!file.keys.has(name)) supplied.keys.delete(name);
-  const isLost = entry !== undefined && (supplied.document === undefined || isEncrypted(supplied.document.content));
-  for (const [name, wanted] of file.keys) {
-    const origin = all.find(
-      (other) =>
-        other.entry?.profile === file.document!.profile && other.supplied.keys.has(name) && !other.file.keys.has(name),
-    );
-    if (origin !== undefined && !supplied.keys.has(name) && name !== WHOLE_DOCUMENT) {
-      // The key has moved between two files of a folder, and an edit by hand moves with it.
-      const edited = origin.present.keys.get(name);
-      supplied.keys.set(name, origin.supplied.keys.get(name)!);
-      if (edited !== undefined) present.keys.set(name, edited);
-    } else if (unknown.includes(name) || earlier.some(({ keys }) => isSameValue(keys.get(name)?.value, wanted.value))) {
+  for (const [name, wanted] of file.keys)
+    if (unknown.includes(name) || earlier.some(({ keys }) => isSameValue(keys.get(name)?.value, wanted.value)))
       supplied.keys.set(name, wanted);
-    } else if (state.keys !== undefined && !isSameValue(wanted.value, present.keys.get(name)?.value)) {
-      if (isLost || hasEncryptedValues(JSON.stringify(supplied.keys.get(name)?.value ?? '')))
-        throw new InvalidInputError(
-          name || id,
-          'differs from the file, and what the file has last supplied can no longer be read; to release the values of the file, pass --reapply',
-        );
-    }
-  }
 }
 
 /** The file gives the layout, unless the stored document has another format. Properties cannot hold the types of other formats. */
@@ -262,7 +304,7 @@ async function writeKeys(
   { file, id, present }: Pick<Versions, 'file' | 'id' | 'present'>,
   keys: PlacedKeys,
   { keys: ring, scope }: State,
-): Promise<PreparedChange | PreparedWrite> {
+): Promise<PreparedChange> {
   if (keys.size === 0 && (file.document === undefined || present.document === undefined))
     return { id, entry: undefined };
   const [own, stored] = [file.document, present.document];
@@ -275,25 +317,4 @@ async function writeKeys(
     ring,
     budgetOf(scope),
   );
-}
-
-async function findFailure(
-  file: string,
-  all: readonly Versions[],
-  news: readonly PreparedChange[],
-  state: State,
-): Promise<number | undefined> {
-  const failed = state.supplies.failed.find((record) => record.file === file);
-  if (failed === undefined || news.length === 0) return undefined;
-  // A document that is not among the changes is as it is remembered, so it has been corrected if the failed release had another.
-  const supplies = [failed.supplied![file], state.supplies.byFile[file]];
-  const others = supplies
-    .flatMap((each) => each?.documents.map(documentId) ?? [])
-    .filter((id) => all.every((each) => each.id !== id));
-  if (others.some((id) => entryIn(supplies[0], id)?.content.hash !== entryIn(supplies[1], id)?.content.hash))
-    return undefined;
-  for (const each of all)
-    if (!isSame(each.file.document, (await sideOf(entryIn(failed.supplied![file], each.id), state)).document))
-      return undefined;
-  return failed.release;
 }

@@ -5,6 +5,9 @@ import { ENCRYPT_MARK } from '../values/encryption/encrypted-document.js';
 import { isFlagDefinition } from '../values/flags.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 
+/** A document without keys, such as a plain text, counts as one key with this name. */
+export const WHOLE_DOCUMENT = '';
+
 export interface PlacedValue {
   readonly path: readonly string[];
   readonly value: ConfigValue;
@@ -42,32 +45,186 @@ export function isSameValue(one: ConfigValue | undefined, other: ConfigValue | u
   return Object.keys({ ...one, ...other }).every((key) => isSameValue(one[key], other[key]));
 }
 
-export interface MergeSides {
-  readonly file: PlacedKeys;
-  /** What this file has last supplied. */
-  readonly supplied: PlacedKeys;
-  readonly present: PlacedKeys;
-  /** What other files have supplied to the same document. */
-  readonly others: PlacedKeys;
+const isEmptySection = (value: ConfigValue): boolean => isTree(value) && Object.keys(value).length === 0;
+
+/**
+ * Keys from two origins may lie inside each other. An empty section then ceases to be a key. Any other value cannot stand beside a key
+ * below it, so `clashes` has the names of those pairs.
+ */
+export function withoutFilledSections(all: PlacedKeys): {
+  readonly keys: Map<string, PlacedValue>;
+  readonly clashes: readonly (readonly [outer: string, inner: string])[];
+} {
+  const keys = new Map(all);
+  const clashes: [string, string][] = [];
+  for (const [inner, { path }] of all) {
+    for (let length = 1; length < path.length; length += 1) {
+      const name = path.slice(0, length).join('.');
+      const outer = all.get(name);
+      if (outer?.path.length !== length) continue;
+      if (isEmptySection(outer.value)) keys.delete(name);
+      else clashes.push([name, inner]);
+    }
+  }
+  return { keys, clashes };
 }
 
-/** Returns the merged keys, and the names of those that stay although they differ from the file. */
-export function mergeKeys(
-  { file, others, present, supplied }: MergeSides,
-  reapply: boolean,
-): { readonly keys: PlacedKeys; readonly kept: readonly string[] } {
-  const keys = new Map<string, PlacedValue>();
-  const kept: string[] = [];
-  for (const name of new Set([...file.keys(), ...present.keys()])) {
-    const [wanted, last, now] = [file, supplied, present].map((side) => side.get(name));
-    let value = wanted;
-    if (wanted === undefined && others.has(name)) {
-      value = isSameValue(last?.value, now?.value) ? others.get(name) : now;
-    } else if (!reapply && isSameValue(wanted?.value, last?.value) && !isSameValue(wanted?.value, now?.value)) {
-      value = now;
-      kept.push(name);
-    }
-    if (value !== undefined) keys.set(name, value);
+/** What another source has supplied for a key of the same document. */
+export interface ForeignValue extends PlacedValue {
+  readonly source: string;
+  /** Whether that source was first published after the one that is being merged. */
+  readonly isLater: boolean;
+}
+
+export interface MergeSides {
+  readonly file: PlacedKeys;
+  /** What this source has last supplied. */
+  readonly supplied: PlacedKeys;
+  readonly present: PlacedKeys;
+  readonly others: ReadonlyMap<string, ForeignValue>;
+  /** The keys of the undone changes that are released again, with the values that the rollback gave them. */
+  readonly repeated: ReadonlyMap<string, PlacedValue | undefined>;
+  /** The keys whose last supplied value cannot be read. */
+  readonly unreadable: ReadonlySet<string>;
+}
+
+export interface KeyConflict {
+  readonly name: string;
+  readonly kind: 'changed' | 'deleted' | 'second-source' | 'unreadable';
+}
+
+/** The author's decisions. */
+export interface Resolution {
+  /** If true, the document becomes equal to the file, except for the keys that only other sources have. */
+  readonly reapply: boolean;
+  readonly sideOf: (name: string) => 'file' | 'present' | undefined;
+}
+
+export interface MergedKeys {
+  readonly keys: PlacedKeys;
+  /** The keys that stay although they differ from the file. */
+  readonly kept: readonly string[];
+  readonly conflicts: readonly KeyConflict[];
+}
+
+/** The versions of one key. */
+interface Versions {
+  readonly name: string;
+  readonly wanted: ConfigValue | undefined;
+  readonly last: ConfigValue | undefined;
+  readonly now: ConfigValue | undefined;
+  readonly other: ForeignValue | undefined;
+  readonly sides: MergeSides;
+}
+
+/** Whose value a key gets, or why that cannot be decided. */
+type Decision = 'file' | 'other' | 'present' | KeyConflict['kind'];
+
+/** Without its last version, nobody can tell whether the file has changed a key or a person has. */
+function doubtUnreadable({ name, now, sides, wanted }: Versions): Decision | undefined {
+  if (!sides.unreadable.has(name)) return undefined;
+  return isSameValue(wanted, now) ? 'file' : 'unreadable';
+}
+
+/** A source changes only what has changed in it. */
+function leaveUntouched({ last, name, sides, wanted }: Versions): Decision | undefined {
+  return isSameValue(wanted, last) && !sides.repeated.has(name) ? 'present' : undefined;
+}
+
+/** A key has one source. The other source would not notice that it has lost the key, and would never bring its value back. */
+function refuseSecondSource(key: Versions): Decision | undefined {
+  const { last, other, wanted } = key;
+  if (other === undefined || wanted === undefined) return undefined;
+  // A new key that only repeats the other source is no change, so an edit by hand stays.
+  if (isSameValue(wanted, other.value)) return last === undefined && key.now !== undefined ? 'present' : undefined;
+  return ownsContestedKey(key) ? undefined : 'second-source';
+}
+
+/** Two sources differ in a key after a resolved conflict, and in the overlays of 0.7.0. It belongs to the one whose value is in force. */
+function ownsContestedKey(key: Versions): boolean {
+  const { last, now, other } = key;
+  if (last === undefined || isSameValue(last, other!.value) || isSameValue(now, other!.value)) return false;
+  return !isEdited(key) || !other!.isLater;
+}
+
+/** A key that another source still has is not deleted. */
+function handOverShared(key: Versions): Decision | undefined {
+  if (key.wanted !== undefined || key.other === undefined) return undefined;
+  return isEdited(key) ? 'present' : 'other';
+}
+
+/** If only the file has changed a key, or both sides agree, there is nothing to decide. */
+function takeUndisputed(key: Versions): Decision | undefined {
+  return isSameValue(key.wanted, key.now) || !isEdited(key) ? 'file' : undefined;
+}
+
+/** The author of the file has not seen the edit, and may only be moving the key, with its old value. */
+function refuseDeletion({ wanted }: Versions): Decision | undefined {
+  return wanted === undefined ? 'deleted' : undefined;
+}
+
+/** A list, a flag and a plain text have parts, so the file would also undo an edit of a part that it has not changed. */
+function refuseCompound({ last, name, now, wanted }: Versions): Decision | undefined {
+  const hasParts = name === WHOLE_DOCUMENT ? last !== undefined : [now, wanted].some(isCompound);
+  return hasParts ? 'changed' : undefined;
+}
+
+export const isCompound = (value: ConfigValue | undefined): boolean =>
+  isList(value) || (isTree(value) && !isEmptySection(value));
+
+/** A value that a rollback has restored is no edit. */
+function isEdited({ last, name, now, sides: { repeated } }: Versions): boolean {
+  return !isSameValue(now, last) && !(repeated.has(name) && isSameValue(now, repeated.get(name)?.value));
+}
+
+/** The first rule with an answer decides. If none has one, both sides have changed a simple key, and the file wins. */
+const RULES = [
+  doubtUnreadable,
+  leaveUntouched,
+  refuseSecondSource,
+  handOverShared,
+  takeUndisputed,
+  refuseDeletion,
+  refuseCompound,
+];
+
+function decide(key: Versions, { reapply }: Resolution): Decision {
+  if (reapply) return handOverShared(key) ?? 'file';
+  for (const rule of RULES) {
+    const decision = rule(key);
+    if (decision !== undefined) return decision;
   }
-  return { keys, kept };
+  return 'file';
+}
+
+export function mergeKeys(sides: MergeSides, resolution: Resolution): MergedKeys {
+  const { file, others, present, supplied } = sides;
+  const merged = new Map<string, PlacedValue>();
+  const conflicts: KeyConflict[] = [];
+  const names = new Set([...file.keys(), ...present.keys()]);
+  for (const name of names) {
+    const choices = { file: file.get(name), present: present.get(name), other: others.get(name) };
+    const versions = { wanted: choices.file?.value, last: supplied.get(name)?.value, now: choices.present?.value };
+    let decision = decide({ name, ...versions, other: choices.other, sides }, resolution);
+    if (decision !== 'file' && decision !== 'other' && decision !== 'present') {
+      const side = resolution.sideOf(name);
+      if (side === undefined) conflicts.push({ name, kind: decision });
+      decision = side ?? 'present';
+    }
+    // Of two equal values, that of the file has the mark of a secret that the file has just gained.
+    const chosen = decision === 'present' && isSameValue(versions.wanted, versions.now) ? 'file' : decision;
+    if (choices[chosen] !== undefined) merged.set(name, choices[chosen]);
+  }
+  const { clashes, keys } = withoutFilledSections(merged);
+  for (const [outer, inner] of clashes) {
+    const [own, stored] = file.has(outer) ? [outer, inner] : [inner, outer];
+    const side = resolution.reapply ? 'file' : resolution.sideOf(stored);
+    if (side === undefined) conflicts.push({ name: stored, kind: 'deleted' });
+    keys.delete(side === 'file' ? stored : own);
+  }
+  const isKept = (name: string): boolean =>
+    (file.has(name) || !others.has(name)) &&
+    merged.has(name) === keys.has(name) &&
+    !isSameValue(file.get(name)?.value, keys.get(name)?.value);
+  return { keys, kept: [...names].filter(isKept), conflicts };
 }

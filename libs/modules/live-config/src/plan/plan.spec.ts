@@ -100,7 +100,7 @@ describe('with defaults', () => {
 
   it('validates the end state, also of applications that do not change', async () => {
     await apply([app(undefined, 'url: a'), app('cart', 'x: 1', needsUrl)]);
-    const { scopes } = await plan([app(undefined, 'other: a'), app('broken', 'a: [')]);
+    const { scopes } = await plan([app(undefined, 'other: a'), app('broken', 'a: [')], { force: true });
     const errors = scopes.flatMap(({ errors, scope }) => errors.map((error) => `${scope.application} ${error}`));
     expect(errors).toEqual([expect.stringMatching(/^broken main:1/), expect.stringMatching(/^cart .*url/)]);
   });

@@ -1,11 +1,13 @@
 /**
  * `plan(change, state)` says what a change means. Publishing commits its result, and every preview describes the same result, so the two
- * cannot differ. It knows no znode, and has three rules:
+ * cannot differ. It knows no znode, and has four rules:
  *
- * 1. A file changes only what has changed in that file (`merge-file.ts`).
- * 2. A value keeps its type (`values/editing/typed-value.ts`), and a secret stays secret (`keep-secrets.ts`).
- * 3. A change that cannot take effect is refused (`refusals.ts`). `publisher.ts` adds the verdicts of schemas and of running replicas.
+ * 1. A change is a set of keys, and is undone or repeated as one (`key-changes.ts`, `undo.ts`, `rebase.ts`).
+ * 2. A source changes only what has changed in it (`sources.ts`, `merge-file.ts`).
+ * 3. A value keeps its type (`values/editing/typed-value.ts`), and a secret stays secret (`keep-secrets.ts`).
+ * 4. A change that cannot take effect is refused (`refusals.ts`). `publisher.ts` adds the verdicts of schemas and of running replicas.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { rewriteSecrets } from '../records/offload.js';
 import type { Supply } from '../records/record.js';
 import type { TimeBudget } from '../values/background/run-in-background.js';
@@ -18,37 +20,54 @@ import { type DeclaredKeys, unreadInWords } from '../values/keys/declared-keys.j
 import { byId, describeScope, documentId, type Scope } from '../values/names.js';
 import { type ConfigValue, leavesOf } from '../values/tree.js';
 import { applyChanges, type Draft, prepareChanges, type PreparedChange, withSchemas } from './draft.js';
-import { identifyFile } from './file-identity.js';
-import type { Change, State } from './inputs.js';
+import type { Change, Proposed, Rollback, State } from './inputs.js';
 import { keepSecrets } from './keep-secrets.js';
 import { KeyReader, reveal } from './key-reader.js';
 import { type MergedFile, mergeFile } from './merge-file.js';
 import { isSameValue, isSecret } from './merge-keys.js';
+import { planProposed } from './rebase.js';
 import { checkEditIsMeant, checkEffect, checkKeepsFiles, checkSpelling, type Surroundings } from './refusals.js';
 import { resolveEdits } from './resolve-edits.js';
+import { valuesOf } from './restore-keys.js';
 import { unlessUnreadable } from './secret-holders.js';
-import { fileOf } from './supplies.js';
+import { checkOrderIsStated } from './source-doubts.js';
+import { comesFromSource, identifySource, type Source, supplyOf } from './sources.js';
+import { planRollback, resolveRevert } from './undo.js';
 
 export interface Plan {
   readonly draft: Draft;
+}
+
+export interface ChangePlan extends Plan {
   /** The documents that the scope has afterwards, as they are stored. */
   readonly documents: readonly EncryptableDocument[];
   /** For each edit, the values that it replaces. */
   readonly replaced: readonly (readonly ConfigValue[])[];
-  /** A release with exactly this file that Corral has taken back. */
-  readonly failedRelease?: number | undefined;
 }
 
-/** @throws InvalidInputError | ParseError | TooLargeError | NotFoundError | KeyMissingError */
-export async function plan(change: Change, state: State, budget: TimeBudget): Promise<Plan> {
-  const { edits = [], force = false } = change;
+/** A change whose documents exist already. */
+type StoredChange = { readonly proposed: Proposed } | { readonly rollback: Rollback };
+
+/** @throws InvalidInputError | ParseError | TooLargeError | NotFoundError | KeyMissingError | ConflictError */
+export function plan(change: Change, state: State, budget: TimeBudget): Promise<ChangePlan>;
+export function plan(change: StoredChange, state: State, budget: TimeBudget): Promise<Plan>;
+export async function plan(change: Change | StoredChange, state: State, budget: TimeBudget): Promise<Plan> {
+  if ('changes' in change) return planChange(change, state, budget);
+  // A rollback is the way out of an incident, and a proposal has passed the refusals already.
+  return {
+    draft: await ('rollback' in change ? planRollback(change.rollback, state) : planProposed(change.proposed, state)),
+  };
+}
+
+async function planChange(change: Change, state: State, budget: TimeBudget): Promise<ChangePlan> {
+  const { edits = [], force = false, revert } = change;
   const { base, inherited, keys, scope } = state;
   const written = await prepareChanges(change.changes, scope, keys, budget);
-  const sender = fileOf(change);
-  if (sender !== undefined && edits.length > 0) throw new InvalidInputError('edits', 'cannot be combined with a file');
-  const file = sender && (await identifyFile(sender, written, change, state));
+  if (comesFromSource(change) && edits.length > 0)
+    throw new InvalidInputError('edits', 'cannot be combined with a file');
+  const source = comesFromSource(change) ? await identifySource(change, written, state) : undefined;
   const before = byId(await state.lookUp.intact(base.documents));
-  const supply = file === undefined ? undefined : state.supplies.byFile[file];
+  const supply = source && supplyOf(source, state.supplies);
   const supplied = byId(await state.lookUp.intact(supply?.documents ?? []));
   for (const each of force ? [] : written) {
     if (each.entry === undefined || each.given.content === before.get(each.id)?.content) continue;
@@ -59,13 +78,15 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
       change,
     );
     // A writer who names the release has seen what the document holds.
-    if ((file ?? change.expectedRelease) === undefined) await checkKeepsFiles(each.stored, before.get(each.id), state);
+    if ((source ?? change.expectedRelease) === undefined)
+      await checkKeepsFiles(each.stored, before.get(each.id), state);
   }
   const edited = edits.length === 0 ? undefined : await resolveEdits({ ...change, edits }, base, state, budget);
-  const given = edited ? await prepareChanges(edited.changes, scope, keys, budget, edited.parsed) : written;
+  const resolved = revert === undefined ? edited?.changes : await resolveRevert(revert, state);
+  const given = resolved ? await prepareChanges(resolved, scope, keys, budget, edited?.parsed) : written;
   const wanted = await keepSecrets(given, base, inherited, state);
-  const merged = file === undefined ? undefined : await mergeFile(file, wanted, change, state);
-  const changes = merged?.changes ?? wanted;
+  const merged = source && (await mergeFile(source, supply, wanted, change, state));
+  const changes = merged?.changes ?? (edited ? await withoutIdleEdits(wanted, written, before, state) : wanted);
   const documents = [...laidOver(before, changes).values()];
   const warnings = [
     ...wanted.flatMap((each) => (each.entry === undefined ? [] : each.warnings)),
@@ -81,6 +102,8 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
     edited: edited && { ...state, isEmergency: change.emergency !== undefined },
     reader: new KeyReader(state),
   };
+  if (source?.isFolder === true && !force)
+    await checkOrderIsStated([...around.authored.values()], new Set(merged!.news.map(({ id }) => id)), state);
   for (const [i, edit] of (force ? [] : edits).entries()) {
     const isNewKey = edited!.replaced[i]!.length === 0 && !state.declared.byName.has(edit.name);
     if (edit.unset !== true) await checkEditIsMeant(edit, isNewKey && isSearched, around);
@@ -101,13 +124,36 @@ export async function plan(change: Change, state: State, budget: TimeBudget): Pr
     warnings.push(...copies.map((copy) => `${copy}, so change that secret there too`));
   }
   let draft = await withSchemas(applyChanges(base, changes), change.schemas ?? {}, budget);
-  if (merged !== undefined) draft = withSupplyOf(file!, merged, draft, change, supply);
+  if (merged !== undefined) draft = withSupplyOf(source!, merged, draft, change, supply);
+  if (revert !== undefined) draft = { ...draft, revertOf: revert };
   return {
     draft: { ...draft, findings: { warnings, kept: merged?.kept, news: merged?.news.map(({ id }) => id) } },
     documents,
     replaced: edited?.replaced ?? [],
-    failedRelease: merged?.failedRelease,
   };
+}
+
+/** An edit that repeats the present value may still rewrite its text, which is no reason for a release. */
+async function withoutIdleEdits(
+  changes: readonly PreparedChange[],
+  written: readonly PreparedChange[],
+  before: ReadonlyMap<string, EncryptableDocument>,
+  state: State,
+): Promise<PreparedChange[]> {
+  const result: PreparedChange[] = [];
+  for (const change of changes) {
+    const old = before.get(change.id);
+    const isEdit = change.entry !== undefined && old !== undefined && written.every(({ id }) => id !== change.id);
+    // A secret that is set again gets the present encryption key, so ciphertexts are compared as they are.
+    const isIdle =
+      isEdit &&
+      old.content !== change.stored.content &&
+      !old.encrypted &&
+      !change.stored.encrypted &&
+      isDeepStrictEqual(await valuesOf(old, state.scope), await valuesOf(change.stored, state.scope));
+    if (!isIdle) result.push(change);
+  }
+  return result;
 }
 
 function laidOver(
@@ -147,10 +193,10 @@ async function checkWritten(
   if (!isVerbatim && !isEncrypted(given.content.trim())) await checkSpelling(given, readKnown, scope);
 }
 
-/** Adds what must be remembered of the file. */
+/** Adds what must be remembered of the source. */
 function withSupplyOf(
-  file: string,
-  { news, replaces }: MergedFile,
+  { id: file, renames }: Source,
+  { asOf, news, undone }: MergedFile,
   draft: Draft,
   change: Change,
   last: Supply | undefined,
@@ -165,12 +211,16 @@ function withSupplyOf(
     ],
     schemas: { ...last?.schemas, ...Object.fromEntries(bound) },
     unknown: last?.unknown?.filter(({ document }) => !ids.has(document)),
-    replaces,
+    replaces: last?.replaces,
+    formerIds: last?.formerIds,
+    asOf,
+    undone,
+    isNamed: last === undefined ? true : last.isNamed,
   };
   const contents = new Map(
     [...draft.contents, ...written.map(({ content }) => content)].map((each) => [each.ref.hash, each]),
   );
-  return { ...draft, contents: [...contents.values()], supply: { file, ...supply } };
+  return { ...draft, contents: [...contents.values()], supply: { file, renames, ...supply } };
 }
 
 // A secret is often replaced because it has leaked, so a copy of the old one must not stay in force above the new one.

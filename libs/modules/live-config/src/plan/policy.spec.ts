@@ -121,15 +121,23 @@ describe('required approval', () => {
       const changes = [{ name: 'main', format: 'yaml', content, encrypted }] as const;
       return idOf(keyed.publish({ scope: SCOPE, changes, source: { plan: `plan-${(runs += 1)}` }, ...as(by) }));
     };
-    const all = async () => [
-      await apply('a: "{encrypt}x"'),
-      await apply('a: "{encrypt}y"'),
-      await apply('a: "{encrypt}x"', 'bob'),
-      await apply('a: "x"'),
-      await apply('a: "x"', 'ada', true),
+    const runsOfPipeline: Parameters<typeof apply>[] = [
+      ['a: "{encrypt}x"'],
+      ['a: "{encrypt}y"'],
+      ['a: "{encrypt}y"', 'bob'],
+      ['a: "y"'],
+      ['a: "y"', 'ada', true],
     ];
-    const first = await all();
-    expect([new Set(first).size, await all()]).toEqual([5, first]);
+    const ids: string[] = [];
+    for (const run of runsOfPipeline) {
+      ids.push(await apply(...run));
+      expect(await apply(...run)).toBe(ids.at(-1));
+    }
+    // Each new proposal of the folder outdates the one before it.
+    const statuses = await Promise.all(
+      ids.map(async (id) => (await stage.run(store.approvals.get('shop', id))).status),
+    );
+    expect(statuses).toEqual(['outdated', 'outdated', 'outdated', 'outdated', 'pending']);
   });
 
   it('lets only one of an approval and a rejection succeed', async () => {

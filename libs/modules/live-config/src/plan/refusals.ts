@@ -16,7 +16,8 @@ import { isDocumentMask } from './draft.js';
 import type { State } from './inputs.js';
 import type { KeyReader } from './key-reader.js';
 import { valuesOf } from './restore-keys.js';
-import { filesInForce } from './supplies.js';
+import { nameOfSource } from './sources.js';
+import { sourcesInForce } from './supplies.js';
 
 const WARNINGS_MAX = 10;
 const SWITCH = /^(?:true|false|yes|no|on|off)$/iu;
@@ -129,13 +130,13 @@ export async function checkKeepsFiles(
   const staying = new Set(await sectionsOf(document));
   const lost = new Set((await sectionsOf(present)).filter((name) => !staying.has(name)));
   if (staying.size === 0 || lost.size === 0) return;
-  for (const [file, { documents }] of filesInForce(await state.readSupplies())) {
+  for (const [file, { documents }] of sourcesInForce(await state.readSupplies())) {
     const entry = documents.find((each) => documentId(each) === documentId(document));
     const own = await sectionsOf(entry && (await state.lookUp.intact([entry]))[0]);
     if (own.some((name) => lost.has(name)) && !own.some((name) => staying.has(name)))
       throw new InvalidInputError(
         documentId(document),
-        `would lose every key of ${file}; to add your keys to those, give them a name with file, or to replace them, pass expectedRelease`,
+        `would lose every key of ${nameOfSource(file)}; to add your keys to those, give them a name with file, or to replace them, pass expectedRelease`,
       );
   }
 }

@@ -12,9 +12,6 @@ import type { ConfigTree, ConfigValue } from '../values/tree.js';
 import { type PlacedKeys, placedKeysOf } from './merge-keys.js';
 import { editInBackground } from './resolve-edits.js';
 
-/** A document without keys, such as a plain text, counts as one key with this name. */
-export const WHOLE_DOCUMENT = '';
-
 export async function valuesOf(document: EncryptableDocument, scope: Scope): Promise<ConfigValue> {
   const known = valueCache.get(sha256(Buffer.from(document.content)), document.format);
   return known ?? parseInBackground('values', document, budgetOf(scope, Infinity));

@@ -1,7 +1,7 @@
 import type { CallOptions } from '@corral/client';
 import type { PlannedGroup } from '../records/planned-group.js';
 import type { RolloutSpec, StageSpec } from '../records/rollout-spec.js';
-import type { DocumentKeyName, OutsideEdit, ReleaseRequest } from '../records/types.js';
+import type { DocumentKeyName, MergeOptions, OutsideEdit, ReleaseRequest } from '../records/types.js';
 import type { DocumentDiff } from '../values/diff/documents.js';
 import type { DocumentWrite } from '../values/documents.js';
 import type { Scope } from '../values/names.js';
@@ -14,15 +14,15 @@ export interface DesiredScope {
   readonly schemas?: Readonly<Record<string, unknown>> | undefined;
 }
 
-export interface PlanRequest {
+export interface PlanRequest extends MergeOptions {
   readonly namespace: string;
   readonly scopes: readonly DesiredScope[];
   /** If true, the plan also deletes the documents and schemas that the folder has never had. */
   readonly prune?: boolean | undefined;
   /** If true, `scopes` are no folder: their documents replace the stored ones whole, and other applications are ignored. */
   readonly partial?: boolean | undefined;
-  /** Makes the values equal to those of the folder, also where they were changed elsewhere. */
-  readonly reapply?: boolean | undefined;
+  /** The name of the folder. Default: `folder`. */
+  readonly source?: string | undefined;
   /** Accepts changes that seem unable to take effect. */
   readonly force?: boolean | undefined;
   /** The hash of a plan that is being applied. The releases that it has made do not change the hash. */
@@ -54,13 +54,22 @@ export interface StagingPlan {
 }
 
 /** One change of one scope: either documents and schemas, or a rollback. */
-export interface ReleasePlanRequest extends Pick<
-  ReleaseRequest,
-  'edits' | 'emergency' | 'file' | 'force' | 'reapply' | 'rollout' | 'schemas' | 'scope' | 'strategy'
-> {
+export interface ReleasePlanRequest
+  extends
+    MergeOptions,
+    Pick<
+      ReleaseRequest,
+      'edits' | 'emergency' | 'file' | 'force' | 'revert' | 'rollout' | 'schemas' | 'scope' | 'strategy'
+    > {
   readonly changes?: ReleaseRequest['changes'] | undefined;
   /** Plans a rollback to `release`, by default to the previous one. */
-  readonly rollback?: { readonly release?: number | undefined; readonly withSchemas?: boolean | undefined } | undefined;
+  readonly rollback?:
+    | {
+        readonly release?: number | undefined;
+        readonly withSchemas?: boolean | undefined;
+        readonly withSecrets?: boolean | undefined;
+      }
+    | undefined;
 }
 
 /** What publishing a valid change would do now. */

@@ -28,6 +28,8 @@ export interface ScopePaths {
   readonly preflight: string;
   /** The documents of the folder that an `apply` of 0.6.0 has released. */
   readonly owner: string;
+  /** What the sources have supplied, after one of them has changed without changing a value. */
+  readonly supplies: string;
 }
 
 /** The znodes of a scope. The scope must have been checked. */
@@ -45,6 +47,7 @@ export function scopePaths(root: string, { namespace, application }: Scope): Sco
     declarations: `${home}/declarations`,
     preflight: `${home}/preflight`,
     owner: `${home}/owner`,
+    supplies: `${home}/supplies`,
   };
 }
 

@@ -19,8 +19,16 @@ export interface Supply {
   readonly schemas: Readonly<Record<string, string | undefined>>;
   /** The keys whose values in `documents` are not those of the folder, because an `apply` of 0.6.0 had kept a repair. */
   readonly unknown?: readonly DocumentKeyName[] | undefined;
-  /** The files of which this one seems to be the successor. They hold no keys until they are published again. */
+  /** The files of which 0.7.0 took this one for the successor. They hold no keys until they are published again. */
   readonly replaces?: readonly string[] | undefined;
+  /** The ids that the source had before it was renamed, by which its earlier releases name it. */
+  readonly formerIds?: readonly string[] | undefined;
+  /** The newest release when the source was last merged. It is absent up to 0.7.0. */
+  readonly asOf?: number | undefined;
+  /** Its releases that were undone at that time, and that it had not repeated. */
+  readonly undone?: readonly number[] | undefined;
+  /** Set if the source has had a name from its first release on. Up to 0.7.0, all folders shared one supply. */
+  readonly isNamed?: true | undefined;
 }
 
 /** One release: everything that there is to know about it but the contents. Written once, never changed. */
@@ -33,15 +41,17 @@ export interface ReleaseRecord extends ReleaseOrigin {
   readonly comment: string;
   readonly createdAtMs: number;
   readonly rollbackOf?: number | undefined;
+  /** The release whose keys this one takes back. */
+  readonly revertOf?: number | undefined;
   /** Released in stages: whether all subscribers got to see it is written in the current release alone. */
   readonly isGradual?: true;
   /** The release that was in force until a removal, if this is the first one after it. `parent` is 0 then. Absent up to 0.1.0. */
   readonly removedRelease?: number;
   /** How the rollout of the release before ended, unless it was completed. The current release keeps only the last outcome. */
   readonly unfinishedBefore?: RolloutOutcome;
-  /** The file that the release came from, or `null` for none. It is absent up to 0.6.0. */
+  /** The id of the source that the release came from, or `null` for none. It is absent up to 0.6.0. */
   readonly file?: string | null;
-  /** The supplies of all files, if the release came from one. */
+  /** The supplies of all sources by their ids, if the release came from one. */
   readonly supplied?: Readonly<Record<string, Supply>>;
   /** The author has insisted on the release, so it stays even if all replicas reject it. */
   readonly isForced?: true;
@@ -91,12 +101,13 @@ export function describeRecord(record: ReleaseRecord): ReleaseInfo {
     encrypted,
   }));
   const schemas = Object.keys(record.schemas);
-  const { approvedBy, emergency, isGradual, promotedFrom, source } = record;
+  const { approvedBy, emergency, isGradual, promotedFrom, revertOf, source } = record;
   const origin = {
     ...(source && { source: { plan: source.plan, ...(source.commit && { commit: source.commit }) } }),
     ...(promotedFrom && { promotedFrom }),
     ...(approvedBy && { approvedBy }),
     ...(emergency && { emergency }),
+    ...(revertOf && { revertOf }),
     ...(isGradual && { staged: isGradual }),
   };
   const info = { release, parent, author, comment, createdAtMs, ...origin, changes, documents, schemas };

@@ -47,8 +47,20 @@ export interface PromoteOptions extends Pick<CallOptions, 'signal'> {
   readonly stage?: number | undefined;
 }
 
+/** How a file or a folder is merged with the present values. */
+export interface MergeOptions {
+  /** Makes the values equal to those of the file or folder, also where they were changed elsewhere. */
+  readonly reapply?: boolean | undefined;
+  /** The earlier name of the file or folder, whose keys it takes over. */
+  readonly renamedFrom?: string | undefined;
+  /** The keys whose conflicts are resolved with the value of the file or folder. */
+  readonly take?: readonly string[] | undefined;
+  /** The keys whose conflicts are resolved with the present value. */
+  readonly keep?: readonly string[] | undefined;
+}
+
 /** A release to be made. */
-export interface ReleaseRequest extends JudgingOptions {
+export interface ReleaseRequest extends JudgingOptions, MergeOptions {
   readonly scope: Scope | string;
   readonly changes: readonly DocumentChange[];
   /** Changes of single keys, which apply after `changes`. */
@@ -68,14 +80,14 @@ export interface ReleaseRequest extends JudgingOptions {
   /** The strategy by which the release is rolled out in stages: `canary`, or one of the namespace's policy. */
   readonly strategy?: string | undefined;
   /**
-   * The name of the file that `changes` come from. Only what has changed in that file since its last release is then released. Without
-   * `file` or `source`, each change replaces its document whole.
+   * The name of the file that `changes` come from, in which directories do not count. Only what has changed in that file since its last
+   * release is then released. Without `file` or `source`, each change replaces its document whole.
    */
   readonly file?: string | undefined;
   /** Says that `changes` come from the folder of the scope, which is remembered as a `file` is. */
   readonly source?: ReleaseSource | undefined;
-  /** Makes the values equal to those of the file or folder, also where they were changed elsewhere. */
-  readonly reapply?: boolean | undefined;
+  /** The release whose keys get their earlier values back. The request must have no other change. */
+  readonly revert?: number | undefined;
   /** Releases a change that seems unable to take effect, such as one that running replicas reject. Schemas and the policy still apply. */
   readonly force?: boolean | undefined;
   /** @internal Says that the readers parse the text themselves, as Consul's clients do, so `1.10` and `off` reach them as written. */
@@ -89,6 +101,8 @@ export interface ReleaseSource {
   /** The hash of the plan. */
   readonly plan: string;
   readonly commit?: string | undefined;
+  /** The name of the folder. Default: `folder`. */
+  readonly name?: string | undefined;
 }
 
 /** One key of one document. */
@@ -139,12 +153,22 @@ export interface RollbackOptions extends ReleaseNote, JudgingOptions {
    * change and reject the previous release.
    */
   readonly withSchemas?: boolean | undefined;
+  /** If true, the secrets that were changed after that release are restored too. By default they stay, unless only their change is undone. */
+  readonly withSecrets?: boolean | undefined;
   /** If true, the rollback may undo the emergency of another author. */
   readonly force?: boolean | undefined;
   readonly rollout?: RolloutSpec | undefined;
   readonly strategy?: string | undefined;
   readonly wait?: PublishWait | undefined;
 }
+
+/** The options of a revert, which is released like any other change. */
+export interface RevertOptions
+  extends
+    ReleaseNote,
+    JudgingOptions,
+    PublishOptions,
+    Pick<ReleaseRequest, 'emergency' | 'force' | 'rollout' | 'strategy'> {}
 
 /** How a configuration is removed. */
 export interface RemoveOptions extends ReleaseNote {
@@ -164,6 +188,8 @@ export interface Removal {
 /** The result of a release. */
 export interface ReleaseResult {
   readonly release: ReleaseInfo;
+  /** Set if the request has changed nothing. No release was made then, and `release` is the one that has these values already. */
+  readonly isUnchanged?: true | undefined;
   /** The report of the wait. It is present only if `wait` was given. */
   readonly acknowledgement?: AcknowledgementReport | undefined;
   /** Why the release was not staged, although a strategy was named or is required. */
@@ -247,6 +273,8 @@ export interface ReleaseInfo extends ReleaseOrigin {
   readonly createdAtMs: number;
   /** The release that this one repeats, if it is a rollback. */
   readonly rollbackOf?: number | undefined;
+  /** The release whose keys this one takes back, if it is a revert. */
+  readonly revertOf?: number | undefined;
   /** Set if the release began as a rollout. */
   readonly staged?: true | undefined;
   /** Why the release was withdrawn, if its rollout failed or was aborted, or if a rollback undid it. Only the history has this field. */

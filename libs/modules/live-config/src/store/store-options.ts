@@ -3,6 +3,7 @@ import type { OptionNames } from '@corral/primitives';
 import { withTrafficCheck } from '../plan/traffic/traffic-documents.js';
 import type {
   ConfigStoreOptions,
+  MergeOptions,
   PublishOptions,
   ReleaseNote,
   ReleaseRequest,
@@ -37,6 +38,15 @@ const NOTE: OptionNames<Omit<ReleaseNote, 'signal'>> = {
 
 const JUDGING = { allowRefusals: true, allowSlower: true, watchMs: true } as const;
 
+export const MERGE_OPTIONS: OptionNames<MergeOptions> = { reapply: true, renamedFrom: true, take: true, keep: true };
+
+export const mergeOptionsOf = ({ keep, reapply, renamedFrom, take }: MergeOptions): MergeOptions => ({
+  reapply,
+  renamedFrom,
+  take,
+  keep,
+});
+
 export const RELEASE_REQUEST: OptionNames<ReleaseRequest> = {
   scope: true,
   changes: true,
@@ -49,7 +59,8 @@ export const RELEASE_REQUEST: OptionNames<ReleaseRequest> = {
   ...JUDGING,
   source: true,
   file: true,
-  reapply: true,
+  ...MERGE_OPTIONS,
+  revert: true,
   isVerbatim: true,
   force: true,
   emergency: true,
@@ -58,6 +69,7 @@ export const RELEASE_REQUEST: OptionNames<ReleaseRequest> = {
 export const ROLLBACK_OPTIONS: OptionNames<RollbackOptions> = {
   ...NOTE,
   withSchemas: true,
+  withSecrets: true,
   force: true,
   rollout: true,
   strategy: true,

@@ -33,6 +33,12 @@ export interface FolderClaim {
   readonly matched: number;
 }
 
+/** The supplies of a scope after a source has changed without changing a value. They replace those of the release that they follow. */
+export interface SupplyNote {
+  readonly follows: number;
+  readonly supplied: NonNullable<ReleaseRecord['supplied']>;
+}
+
 export type StableRelease = CurrentRelease & Pick<CurrentZnode, 'version'> & { readonly record: ReleaseRecord };
 
 /** Reads the current release, the records and the contents of scopes. Nothing is returned before its hash has been verified. */
@@ -82,6 +88,13 @@ export class ScopeReader {
     const znode = await this.#client.getOrUndefined(this.paths(scope).owner, withSignal(signal));
     const claim = znode && decodeJsonRecord<FolderClaim>(znode.data.toString());
     return Array.isArray(claim?.documents) ? claim : undefined;
+  }
+
+  /** A damaged note counts as none. `version` is `undefined` if its znode is absent. */
+  async supplyNote(scope: Scope, signal?: AbortSignal): Promise<{ note?: SupplyNote; version: number | undefined }> {
+    const znode = await this.#client.getOrUndefined(this.paths(scope).supplies, withSignal(signal));
+    const note = znode && decodeJsonRecord<SupplyNote>(znode.data.toString());
+    return { ...(note?.supplied !== undefined && { note }), version: znode?.stat.version };
   }
 
   /** Works like `current`, for a znode that has already been read. @throws NewerFormatError */

@@ -1,8 +1,8 @@
 import { type ConfigApi, isProblem } from '@corral/api';
-import type { NamespacePlan, PlanRequest, ReleaseRequest, ScopePlan } from '@corral/live-config';
-import { checkScope, describeScope, hasChanges, isReached } from '@corral/live-config/internal';
+import type { MergeOptions, NamespacePlan, PlanRequest, ReleaseRequest, ScopePlan } from '@corral/live-config';
+import { checkScope, describeScope, hasChanges, mergeOptionsOf } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../../command.js';
-import { awaitRelease, type Say, type Waiting } from '../await-release.js';
+import { awaitRelease, reportIfInForce, type Say, type Waiting } from '../await-release.js';
 import type { rolloutOf } from '../document-options.js';
 import { isRejection, type StoreOptions, targetFlagOf } from '../with-store.js';
 import { type Release, releasesOf } from './checked-plan.js';
@@ -11,7 +11,7 @@ import { skippedInWords } from './plan-lines.js';
 /** What has become of one scope. */
 export interface Applied {
   readonly scope: string;
-  readonly outcome: 'awaiting-approval' | 'failed' | 'held' | 'released' | 'rolling-out' | 'skipped';
+  readonly outcome: 'awaiting-approval' | 'failed' | 'held' | 'released' | 'rolling-out' | 'skipped' | 'unchanged';
   readonly release?: number;
   readonly strategySkipped?: string | undefined;
   readonly approval?: string;
@@ -19,7 +19,7 @@ export interface Applied {
 }
 
 export interface ApplyOptions extends Waiting, Pick<StoreOptions, 'chosenContext'> {
-  readonly note: ReturnType<typeof rolloutOf> & Pick<ReleaseRequest, 'comment' | 'emergency' | 'reapply' | 'source'>;
+  readonly note: ReturnType<typeof rolloutOf> & Pick<ReleaseRequest, 'comment' | 'emergency' | 'source'> & MergeOptions;
 }
 
 /**
@@ -72,18 +72,18 @@ export async function applyPlan(
       return [...results.values()];
     }
   }
-  const done = new Set(open.map(({ scope }) => scope.application));
+  const done = new Set(
+    open.filter((one) => results.get(one)!.outcome !== 'unchanged').map(({ scope }) => scope.application),
+  );
   const unchanged = request.scopes
     .filter(({ application }) => !done.has(application))
     .map(({ application }) => describeScope({ namespace: request.namespace, application }));
   return [...results.values(), ...(wait === undefined ? [] : await awaitUnchanged(store, unchanged, options))];
 }
 
-/** A release without changes only lets Corral remember the folder, so it needs no stages. */
+/** A scope without changes is published only so that Corral remembers the folder, which needs no stages. */
 const noteOf = (plan: ScopePlan, note: ApplyOptions['note']): ApplyOptions['note'] =>
-  hasChanges(plan)
-    ? note
-    : { source: note.source, reapply: note.reapply, force: note.force, comment: 'the folder has changed no value' };
+  hasChanges(plan) ? note : { source: note.source, ...mergeOptionsOf(note), force: note.force };
 
 /**
  * Checks the right to change schemas before anything is released. A plan requires only the reader role, so a writer would otherwise release
@@ -113,11 +113,7 @@ async function awaitUnchanged(store: ConfigApi, scopes: readonly string[], optio
   const failures: Applied[] = [];
   for (const scope of scopes) {
     const { release } = await store.status(checkScope(scope));
-    if (release === 0) continue;
-    const report = await store.acknowledgement({ ...checkScope(scope), release });
-    // Lost subscribers are ignored, because the release may be months old, and a crash since then must not fail every run of a pipeline.
-    if (isReached({ ...report, lostCount: 0, reached: report.reached || report.lostCount !== undefined }, options))
-      continue;
+    if (release === 0 || (await reportIfInForce(store, scope, release, options))) continue;
     const { error } = await awaitRelease(store, scope, release, options);
     if (error !== undefined) failures.push({ scope, outcome: 'failed', release, error });
   }
@@ -129,11 +125,10 @@ async function publish(store: ConfigApi, plan: ScopePlan, request: Release, say:
   if (plan.held !== undefined) return { scope, outcome: 'held', error: plan.held };
   if (plan.rollingOut !== undefined) return { scope, outcome: 'rolling-out', release: plan.rollingOut };
   try {
-    const { release: made, strategySkipped } = await store.publish(request);
+    const { isUnchanged, release: made, strategySkipped } = await store.publish(request);
+    if (isUnchanged === true) return { scope, outcome: 'unchanged' };
     const { release, staged } = made;
-    await say(
-      `${staged ? 'rolling out' : 'released'} ${scope} ${release}${hasChanges(plan) ? '' : ', which changes no value'}`,
-    );
+    await say(`${staged ? 'rolling out' : 'released'} ${scope} ${release}`);
     if (strategySkipped !== undefined) await say(skippedInWords(strategySkipped));
     return { scope, outcome: staged ? 'rolling-out' : 'released', release, strategySkipped };
   } catch (error) {

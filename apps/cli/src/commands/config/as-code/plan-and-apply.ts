@@ -1,7 +1,7 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { ConfigApi } from '@corral/api';
 import type { PlanRequest } from '@corral/live-config';
-import { describeScope, hasChanges } from '@corral/live-config/internal';
+import { hasChanges, mergeOptionsOf } from '@corral/live-config/internal';
 import { execFileSync } from 'node:child_process';
 import { notes } from '../../../command-line/command-table.js';
 import { CommandFailedError, Exit, ExitCode } from '../../../command.js';
@@ -13,13 +13,12 @@ import {
   emergencyOption,
   forceOption,
   keyFileOption,
-  printWarnings,
-  reapplyOption,
+  merging,
   releasing,
   rolloutOf,
   stagesOf,
 } from '../document-options.js';
-import { type StoreOptions, targetFlagOf, withStore, withWritableStore } from '../with-store.js';
+import { type StoreOptions, withStore, withWritableStore } from '../with-store.js';
 import { type Applied, applyPlan } from './apply-plan.js';
 import { checkedPlan } from './checked-plan.js';
 import { type CheckedPlan, planLines } from './plan-lines.js';
@@ -28,12 +27,14 @@ import { readFolder } from './read-folder.js';
 export const APPLY_EXIT_CODES = { [ExitCode.awaitsApproval]: 'changes await approval' };
 
 const ofFolder = (parent: Command, name: string, summary: string) =>
-  viaPlatform(parent.command(name))
-    .summary(summary)
-    .argument('<folder>', 'with APPLICATION/main.yaml, as "corral config export" writes it')
-    .requiredOption('--namespace <name>', 'target namespace')
-    .option('--prune', 'also delete the documents and schemas that the folder has never had')
-    .addOption(reapplyOption())
+  merging(
+    viaPlatform(parent.command(name))
+      .summary(summary)
+      .argument('<folder>', 'with APPLICATION/main.yaml, as "corral config export" writes it')
+      .requiredOption('--namespace <name>', 'target namespace')
+      .option('--prune', 'also delete the documents and schemas that the folder has never had'),
+    '"folder"',
+  )
     .option('--preflight', 'fail if the token may not ask the running instances, which requires the writer role')
     .addOption(keyFileOption());
 
@@ -54,7 +55,14 @@ export function definePlanAndApply(parent: Command): void {
       }),
     )
     .action(async (folder, { namespace, preflight = false, prune, ...options }) => {
-      const desired = { namespace, scopes: readFolder(folder), prune, reapply: options.reapply, force: options.force };
+      const desired = {
+        namespace,
+        scopes: readFolder(folder),
+        prune,
+        source: options.source,
+        ...mergeOptionsOf(options),
+        force: options.force,
+      };
       const plan = await withStore(options, (store) =>
         checkedPlan(store, { ...desired, ...stagesOf(options) }, preflight),
       );
@@ -80,12 +88,13 @@ export function definePlanAndApply(parent: Command): void {
           scopes: readFolder(folder),
           prune,
           resumes: expected,
-          reapply: options.reapply,
+          source: options.source,
+          ...mergeOptionsOf(options),
           force: options.force,
         };
         await withWritableStore(options, namespace, async (store) => {
           const request = { ...desired, ...stagesOf(options) };
-          const note = { comment, emergency: options.emergency, reapply: options.reapply, ...rolloutOf(options) };
+          const note = { comment, emergency: options.emergency, ...mergeOptionsOf(options), ...rolloutOf(options) };
           const plan = await (options.emergency === undefined ? checkedPlan : emergencyPlan)(store, request, preflight);
           await reviewPlan(options, plan);
           if ((expected ?? plan.hash) !== plan.hash) {
@@ -93,13 +102,12 @@ export function definePlanAndApply(parent: Command): void {
               `plan ${expected} is stale: the folder or the namespace has changed; nothing was released`,
             );
           }
-          const source = { plan: plan.hash, commit: commit ?? commitOf(folder) };
+          const source = { plan: plan.hash, commit: commit ?? commitOf(folder), name: options.source };
           const results = await applyPlan(store, request, plan, {
             note: { ...note, source },
             chosenContext: (options as StoreOptions).chosenContext,
             ...waitingOf(options, wait),
           });
-          await warnOfProposals(store, request, results, options);
           await showResults(options, plan, results);
         });
       },
@@ -110,26 +118,6 @@ export function definePlanAndApply(parent: Command): void {
 async function emergencyPlan(store: ConfigApi, request: PlanRequest, preflight: boolean): Promise<CheckedPlan> {
   const plan = await checkedPlan(store, request, preflight);
   return { ...plan, scopes: plan.scopes.map((scope) => ({ ...scope, stages: undefined, groups: undefined })) };
-}
-
-/** A proposal outlives the commit that has made it, so its approval can release what the folder has since reverted. */
-async function warnOfProposals(
-  store: ConfigApi,
-  { namespace, scopes }: PlanRequest,
-  results: readonly Applied[],
-  options: StoreOptions,
-): Promise<void> {
-  // The releases have been made, so a list that cannot be read must not fail the command.
-  const { approvals } = await store.approvals({ namespace }).catch(() => ({ approvals: [] }));
-  for (const { id, scope, status } of approvals) {
-    const name = describeScope(scope);
-    const result = results.find((each) => each.scope === name);
-    const isWanted = result?.approval === id || result?.outcome === 'skipped';
-    if (status === 'pending' && !isWanted && scopes.some(({ application }) => application === scope.application))
-      printWarnings([
-        `proposal ${id} for ${name} is pending, but is not this folder's; if it is obsolete, run "corral config reject ${namespace} ${id} REASON${targetFlagOf(options)}"`,
-      ]);
-  }
 }
 
 const hasErrors = ({ scopes }: CheckedPlan): boolean => scopes.some(({ errors }) => errors.length > 0);

@@ -13,7 +13,17 @@ import {
 } from '../input/fields.js';
 import type { Feature, Nothing, Operation } from '../operation.js';
 import { anyGrant, theNamespace } from '../subject.js';
-import { ChangeDto, CheckReleaseDto, FORCE, REAPPLY, WATCH } from './release-inputs.js';
+import {
+  ChangeDto,
+  CheckReleaseDto,
+  FOLDER_NAME,
+  FORCE,
+  KEEP,
+  REAPPLY,
+  RENAMED_FROM,
+  TAKE,
+  WATCH,
+} from './release-inputs.js';
 import { publisher } from './releases.js';
 import type { ApprovalList, PlanOutcomeList } from './responses.js';
 import { RolloutDto } from './rollouts.js';
@@ -46,8 +56,20 @@ export class PlanDto {
   })
   readonly partial?: boolean;
 
+  @NameField(FOLDER_NAME)
+  readonly source?: string;
+
   @FlagField(REAPPLY)
   readonly reapply?: boolean;
+
+  @TextField(RENAMED_FROM)
+  readonly renamedFrom?: string;
+
+  @TextsField(TAKE)
+  readonly take?: readonly string[];
+
+  @TextsField(KEEP)
+  readonly keep?: readonly string[];
 
   @FlagField(FORCE)
   readonly force?: boolean;

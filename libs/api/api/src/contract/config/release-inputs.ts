@@ -15,6 +15,7 @@ import {
   PartField,
   PartsField,
   TextField,
+  TextsField,
 } from '../input/fields.js';
 import { WAIT_MS_MAX } from '../operation.js';
 import { KeyEditDto } from './keys.js';
@@ -52,8 +53,30 @@ export const REAPPLY = {
   description: 'Makes the values equal to those of the file or folder, also where they were changed elsewhere',
   optional: true,
 };
+export const RENAMED_FROM = {
+  description: 'The earlier name of the file or folder, whose keys it takes over',
+  optional: true,
+  min: 1,
+  max: limits.commentLengthMax,
+};
+const KEYS = { optional: true, max: limits.keysMax, lengthMax: limits.keyLengthMax, example: ['admins'] };
+export const TAKE = { ...KEYS, description: 'Keys whose conflicts are resolved with the value of the file or folder' };
+export const KEEP = { ...KEYS, description: 'Keys whose conflicts are resolved with the present value' };
+export const FOLDER_NAME = {
+  description: 'The name of the folder. Default: folder',
+  optional: true,
+  example: 'billing',
+};
+const REVERT = {
+  description: 'Gives the keys that this release has changed their earlier values. Refused if one has changed since',
+  optional: true,
+  min: 1,
+  max: RELEASE_MAX,
+};
+const WITH_SECRETS = { description: 'Also restore the secrets that were changed after that release', optional: true };
 const FILE = {
-  description: 'The name of the file that the changes come from. Only what has changed in that file is then released',
+  description:
+    'The name of the file that the changes come from, in which directories do not count. Only what has changed in that file is then released',
   optional: true,
   min: 1,
   max: limits.hostLengthMax,
@@ -193,13 +216,16 @@ export class SourceDto {
 
   @TextField({ description: 'The commit of the folder', optional: true, min: 1, max: limits.nameLengthMax })
   readonly commit?: string;
+
+  @NameField(FOLDER_NAME)
+  readonly name?: string;
 }
 
 /** A request to publish a release. Either all of its changes are applied, or none. */
 @FastPath()
 export class PublishDto extends ReleaseNoteDto {
   @PartsField(() => ChangeDto, {
-    description: 'What changes; may be empty only with edits, schemas or a source',
+    description: 'What changes; may be empty only with edits, schemas, a source or revert',
     max: limits.changesMax,
   })
   readonly changes!: readonly ChangeDto[];
@@ -207,11 +233,23 @@ export class PublishDto extends ReleaseNoteDto {
   @PartsField(() => KeyEditDto, EDITS)
   readonly edits?: readonly KeyEditDto[];
 
+  @IntegerField(REVERT)
+  readonly revert?: number;
+
   @TextField(FILE)
   readonly file?: string;
 
   @FlagField(REAPPLY)
   readonly reapply?: boolean;
+
+  @TextField(RENAMED_FROM)
+  readonly renamedFrom?: string;
+
+  @TextsField(TAKE)
+  readonly take?: readonly string[];
+
+  @TextsField(KEEP)
+  readonly keep?: readonly string[];
 
   @FlagField(FORCE)
   readonly force?: boolean;
@@ -268,6 +306,9 @@ export class PlannedRollbackDto {
 
   @FlagField({ description: 'Also restore the schemas of that release', optional: true })
   readonly withSchemas?: boolean;
+
+  @FlagField(WITH_SECRETS)
+  readonly withSecrets?: boolean;
 }
 
 /** A request for the plan of a release or a rollback. */
@@ -278,11 +319,23 @@ export class PlanReleaseDto {
   @PartsField(() => KeyEditDto, EDITS)
   readonly edits?: readonly KeyEditDto[];
 
+  @IntegerField(REVERT)
+  readonly revert?: number;
+
   @TextField(FILE)
   readonly file?: string;
 
   @FlagField(REAPPLY)
   readonly reapply?: boolean;
+
+  @TextField(RENAMED_FROM)
+  readonly renamedFrom?: string;
+
+  @TextsField(TAKE)
+  readonly take?: readonly string[];
+
+  @TextsField(KEEP)
+  readonly keep?: readonly string[];
 
   @FlagField(FORCE)
   readonly force?: boolean;
@@ -325,12 +378,24 @@ export class PreflightDto extends CheckReleaseDto {
 
   @FlagField(REAPPLY)
   readonly reapply?: boolean;
+
+  @TextField(RENAMED_FROM)
+  readonly renamedFrom?: string;
+
+  @TextsField(TAKE)
+  readonly take?: readonly string[];
+
+  @TextsField(KEEP)
+  readonly keep?: readonly string[];
 }
 
 /** A request to publish the content of an earlier release again. */
 export class RollbackDto extends ReleaseNoteDto {
   @FlagField(UNDOES)
   readonly force?: boolean;
+
+  @FlagField(WITH_SECRETS)
+  readonly withSecrets?: boolean;
 
   @PartField(() => RolloutDto, ROLLOUT)
   readonly rollout?: RolloutDto;
@@ -360,6 +425,9 @@ export class RollbackDto extends ReleaseNoteDto {
 export class EmergencyRollbackDto {
   @FlagField(UNDOES)
   readonly force?: boolean;
+
+  @FlagField(WITH_SECRETS)
+  readonly withSecrets?: boolean;
 
   @TextField({
     description: 'Reason, kept in the history',

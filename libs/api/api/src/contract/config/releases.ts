@@ -56,7 +56,8 @@ export const publisher = ({ schemas = {} }: Pick<CheckReleaseDto, 'schemas'>): '
 export const RELEASE_OPERATIONS: Feature<ReleaseOperations>['operations'] = {
   publish: {
     id: 'publishRelease',
-    summary: 'Publish a release atomically; with wait, respond when subscribers have applied it',
+    summary:
+      'Publish a release or a revert atomically, unless it changes nothing; with wait, respond when subscribers have applied it',
     http: `POST ${SCOPE_PATH}/releases`,
     input: PublishDto,
     role: publisher,

@@ -1,5 +1,6 @@
 import { type MultiOperation, ops } from '@corral/client';
 import type { HostClock } from '@corral/timing';
+import { findUndoneReleases } from '../../plan/undone-changes.js';
 import type { CurrentRelease } from '../../records/current-release.js';
 import { releaseOfName } from '../../records/paths.js';
 import type { Scope } from '../../values/names.js';
@@ -8,7 +9,7 @@ import { pruneDeclarations } from '../../znodes/declaration-store.js';
 import { pruneEndings } from '../../znodes/endings.js';
 import { partPath, type ScopeReader } from '../../znodes/scope-reader.js';
 import { isRace } from '../publishing/release-writer.js';
-import { readSupplies } from '../reading/read-supplies.js';
+import { readLineage, readSupplies } from '../reading/read-supplies.js';
 
 /** An unused content is kept until it is this old, because its publisher may be about to release it. */
 const GRACE_MS = 3_600_000;
@@ -53,9 +54,8 @@ export class Collector {
     const names = children.filter((name) => releaseOfName(name) !== undefined);
     const removedForMs = current.removal === undefined ? 0 : this.#clock.wallClockMs() - current.removal.atMs;
     const surplus = expiredReleases(names, current, removedForMs > REMOVED_RETAINED_MS ? 0 : this.#retained);
-    const supplies =
-      surplus.length > 0 && (await readSupplies(this.#reader, scope, current.stable?.release ?? 0, signal));
-    const expired = surplus.filter((name) => !supplies || Number(name) !== supplies.release);
+    const needed = surplus.length === 0 ? [] : await this.#neededBySources(scope, current, signal);
+    const expired = surplus.filter((name) => !needed.includes(Number(name)));
     const deletions = expired.map((name) => [ops.delete(`${paths.releases}/${name}`)]);
     const releases = await this.#delete(guard, deletions, signal);
     if (releases < expired.length) return { releases, contents: 0 };
@@ -64,13 +64,29 @@ export class Collector {
     return { releases, contents: await this.#delete(guard, leftovers, signal) };
   }
 
+  /** Returns the release that holds the supplies, and those from which the undone changes of the sources are read. */
+  async #neededBySources(scope: Scope, { stable }: CurrentRelease, signal: AbortSignal | undefined): Promise<number[]> {
+    const base = stable?.release ?? 0;
+    const supplies = await readSupplies(this.#reader, scope, base, signal);
+    const needed = [supplies.release];
+    for (const [id, supply] of Object.entries(supplies.byId)) {
+      const { releases } = await findUndoneReleases(id, supply, readLineage(this.#reader, scope, base, signal));
+      // A rollout that was not completed is undone by no release, but the next one records that.
+      for (const { record, undoneBy } of releases)
+        needed.push(record.parent, record.release, Math.max(undoneBy!, record.release + 1));
+    }
+    return needed;
+  }
+
   /** Returns the operations that delete each unused content, with its parts first. */
   async #leftovers(
     scope: Scope,
     releases: readonly number[],
     signal: AbortSignal | undefined,
   ): Promise<MultiOperation[][]> {
-    const used = new Set<string>();
+    const { note } = await this.#reader.supplyNote(scope, signal);
+    const noted = releases.includes(note?.follows ?? 0) ? Object.values(note!.supplied) : [];
+    const used = new Set(noted.flatMap(({ documents }) => documents.map(({ content }) => content.hash)));
     for (const release of releases) {
       const record = await this.#reader.intactRecord(scope, release, signal);
       // A damaged record does not show which contents it uses, so all contents stay until that record has expired.

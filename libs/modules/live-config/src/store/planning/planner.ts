@@ -13,8 +13,8 @@ import { createHmac } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { type NamespacePolicy, rolloutUnder } from '../../plan/policy.js';
+import { folderIdOf } from '../../plan/sources.js';
 import { planStaging } from '../../plan/staging.js';
-import { failureInWords } from '../../plan/supplies.js';
 import type { DesiredScope, NamespacePlan, PlanOptions, PlanRequest, ScopePlan } from '../../plan/types.js';
 import type { Ack } from '../../records/ack.js';
 import { tokensInBackground } from '../../records/offload.js';
@@ -31,8 +31,10 @@ import { type FlatKeys, flatKeysOf } from '../../values/keys/key-names.js';
 import { checkScope, describeScope, documentId, type Scope } from '../../values/names.js';
 import { knownProfileSets } from '../../values/validation/validate.js';
 import { readAudience } from '../../znodes/read-audience.js';
+import { checkMergeOptions } from '../publishing/release-changes.js';
 import type { ScopeContent } from '../publishing/release-check.js';
 import type { StoreParts } from '../store-parts.js';
+import { FolderRecord } from './folder-record.js';
 import { checkIsMeant } from './mistyped-scope.js';
 import { compareScope, type Comparison, noDifference } from './scope-comparison.js';
 
@@ -51,6 +53,8 @@ interface StoredScope {
   readonly record: ReleaseRecord;
   readonly release: number;
   readonly subscribers: readonly Ack[];
+  /** Whether a proposal of the folder is pending, which the folder must be published again to confirm or to outdate. */
+  readonly hasProposal?: boolean;
 }
 
 interface ComparedScope extends StoredScope, Comparison {
@@ -70,6 +74,7 @@ export class Planner {
     const { namespace } = checkScope({ namespace: request.namespace });
     const desired = new Map(request.scopes.map((one) => [checkScope({ ...one, namespace }).application, one]));
     if (desired.size < request.scopes.length) throw new InvalidInputError('scopes', 'must name each application once');
+    checkMergeOptions(request);
     await reader.sync({ namespace }, signal);
     const isWhole = request.partial !== true || desired.has(undefined);
     const stored = isWhole ? await reader.applications(namespace, signal) : [];
@@ -82,7 +87,17 @@ export class Planner {
         .map((scope) => this.#read(scope, desired.get(scope.application), signal));
       found.push(...(await Promise.all(reads)));
     }
-    const defaults = await this.#compare(found[0]!, request, [], signal);
+    const folder = request.partial === true ? undefined : await FolderRecord.read(request, found, reader, signal);
+    folder?.checkIsSame();
+    const proposed = folder ? await this.#in.proposals.pendingFrom(folderIdOf(request.source), namespace, signal) : [];
+    for (const { approval } of proposed) {
+      const i = found.findIndex(({ scope }) => scope.application === approval.scope.application);
+      const one = found[i] ?? (await this.#read(approval.scope, undefined, signal));
+      // Folders of 0.7.0 share one name, so the proposal for a released application may be that of another folder.
+      if (one.desired !== undefined || one.release === 0 || i === 0)
+        found[i < 0 ? found.length : i] = { ...one, hasProposal: true };
+    }
+    const defaults = await this.#compareDefaults(found[0]!, request, folder, signal);
     const { documents: inherited } = defaults.after;
     const applications = await inTurns(found.slice(1), (one) => this.#compare(one, request, inherited, signal), signal);
     const loaded = [defaults, ...applications];
@@ -133,6 +148,27 @@ export class Planner {
     const subscribers =
       scope.application === undefined ? [] : [...(await this.#in.subscribers.acks(scope, signal)).values()];
     return { scope, desired, record, release: current.stable?.release ?? 0, subscribers };
+  }
+
+  /** A folder without `_defaults` asks for no defaults, so it deletes those that it has supplied. */
+  async #compareDefaults(
+    found: StoredScope,
+    request: PlanRequest,
+    folder: FolderRecord | undefined,
+    signal: AbortSignal | undefined,
+  ): Promise<ComparedScope> {
+    const isEmptied = found.desired === undefined && (await folder?.hasDroppedDefaults()) === true;
+    const compared = await this.#compare(
+      isEmptied ? { ...found, desired: { documents: [] } } : found,
+      request,
+      [],
+      signal,
+    );
+    const deletes = compared.documents.some(
+      ({ kind, values }) => kind === 'removed' || values.some((value) => value.kind === 'removed'),
+    );
+    if (deletes) await folder?.checkMayDeleteDefaults();
+    return compared;
   }
 
   async #compare(
@@ -261,16 +297,14 @@ const isWorthReporting = (plan: ScopePlan): boolean =>
 function planOf(loaded: ComparedScope, step: number, invalid: readonly string[]): ScopePlan {
   const { desired, documents, outsideEdits, record, release, schemas, scope, subscribers, unmanaged } = loaded;
   const isRollingOut = record.release !== release;
-  const { drift = [], failedRelease, news = [], warnings = [] } = loaded;
+  const { drift = [], hasProposal, news = [], warnings = [] } = loaded;
   // The folder may be valid without the keys that were changed elsewhere, so those hold back only their own scope.
   const blocked = drift.length > 0 && invalid[0] !== undefined ? `with the kept keys, the ${invalid[0]}` : undefined;
   const errors = [...loaded.errors, ...(blocked === undefined ? invalid : [])];
   const held =
     isRollingOut && hasChanges(loaded)
       ? `release ${record.release} is being rolled out; wait for it, or abort it`
-      : failedRelease === undefined
-        ? blocked
-        : `the folder ${failureInWords(failedRelease)}`;
+      : blocked;
   if (held !== undefined) errors.push(held);
   const instances = subscribers
     .filter(({ profiles }) => documents.some(({ profile }) => profile === undefined || profiles.includes(profile)))
@@ -281,7 +315,7 @@ function planOf(loaded: ComparedScope, step: number, invalid: readonly string[])
     ...(held !== undefined && { held }),
     ...(warnings.length > 0 && { warnings }),
     ...(drift.length > 0 && { drift }),
-    ...(news.length > 0 && { news }),
+    ...((news.length > 0 || hasProposal) && { news }),
   };
   return { scope, release, step, documents, schemas, unmanaged, outsideEdits, instances, ...notes, errors };
 }
@@ -294,6 +328,9 @@ function hashOf(request: PlanRequest, all: readonly ComparedScope[], keys: KeyRi
   const hmac = createHmac('sha256', keys?.primaryKey ?? '').update(
     `plan ${request.prune === true}${request.reapply === true ? ' reapply' : ''}`,
   );
+  const { keep, renamedFrom, source, take } = request;
+  if ((source ?? renamedFrom ?? take ?? keep) !== undefined)
+    hmac.update(JSON.stringify([source, renamedFrom, take, keep]));
   for (const { desired, record, scope } of all) {
     const base =
       request.resumes !== undefined && record.source?.plan === request.resumes ? record.parent : record.release;

@@ -18,8 +18,11 @@ export async function planRelease(
 ): Promise<ReleasePlan> {
   const { emergency, rollout, schemas = {}, strategy } = request;
   const scope = checkScope(request.scope);
-  if (rollback !== undefined && ((changes ?? request.edits) !== undefined || Object.keys(schemas).length > 0))
-    throw new InvalidInputError('rollback', 'cannot be combined with changes, edits or schemas');
+  if (
+    rollback !== undefined &&
+    ((changes ?? request.edits ?? request.revert) !== undefined || Object.keys(schemas).length > 0)
+  )
+    throw new InvalidInputError('rollback', 'cannot be combined with changes, edits, schemas or a revert');
   if (
     rollback !== undefined &&
     emergency !== undefined &&
@@ -27,7 +30,14 @@ export async function planRelease(
   )
     throw new InvalidInputError('emergency', 'cannot be combined with withSchemas, a rollout or a strategy');
   // The plan of a rollback is how a person learns which emergencies it undoes, so those do not refuse it.
-  const how = { force: true, rollout, signal, strategy, withSchemas: rollback?.withSchemas };
+  const how = {
+    force: true,
+    rollout,
+    signal,
+    strategy,
+    withSchemas: rollback?.withSchemas,
+    withSecrets: rollback?.withSecrets,
+  };
   const planned = await (rollback === undefined
     ? maker.run(intentOf({ ...request, changes: changes ?? [] }, { signal }, maker))
     : rollBackTo(scope, rollback.release, how, maker, emergency === undefined ? undefined : { reason: emergency }));

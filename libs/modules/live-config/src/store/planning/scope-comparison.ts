@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Plan, plan } from '../../plan/plan.js';
-import { FOLDER } from '../../plan/supplies.js';
+import { plan } from '../../plan/plan.js';
+import { findRenamed, folderIdOf, supplyOf } from '../../plan/sources.js';
 import type { DesiredScope, PlanRequest, SchemaChange, ScopePlan } from '../../plan/types.js';
 import { sha256 } from '../../records/content.js';
 import { maskedDiffs } from '../../records/offload.js';
@@ -12,14 +12,15 @@ import { InvalidInputError } from '../../values/errors.js';
 import type { DeclaredKeys } from '../../values/keys/declared-keys.js';
 import { describeScope, documentId } from '../../values/names.js';
 import { readContent, type ScopeContent } from '../publishing/release-check.js';
+import { mergeOptionsOf } from '../store-options.js';
 import { type ReadContext, readState } from './stored-scope.js';
 
 const EDITS_MAX = 20;
 
-export interface Comparison
-  extends
-    Pick<ScopePlan, 'documents' | 'drift' | 'news' | 'outsideEdits' | 'schemas' | 'unmanaged' | 'warnings'>,
-    Pick<Plan, 'failedRelease'> {
+export interface Comparison extends Pick<
+  ScopePlan,
+  'documents' | 'drift' | 'news' | 'outsideEdits' | 'schemas' | 'unmanaged' | 'warnings'
+> {
   readonly before: ScopeContent;
   readonly after: ScopeContent;
 }
@@ -38,9 +39,10 @@ export function noDifference(before: ScopeContent): Comparison {
 export async function compareScope(
   record: ReleaseRecord,
   desired: DesiredScope | undefined,
-  { force, partial = false, prune = false, reapply = false }: PlanRequest,
+  request: PlanRequest,
   context: ComparisonContext,
 ): Promise<Comparison> {
+  const { force, partial = false, prune = false, reapply = false } = request;
   const { inherited, reader, scope, signal } = context;
   const before = await readContent(reader, scope, record, { signal });
   const old = new Map(before.documents.map((document) => [documentId(document), document]));
@@ -53,7 +55,9 @@ export async function compareScope(
     return noDifference(before);
   }
   const state = await readState(record, context, { isFile: !partial, inherited, declared: context.declared });
-  const supply = state.supplies.byFile[FOLDER];
+  const folder = folderIdOf(request.source);
+  const renames = findRenamed(request.renamedFrom, folder, undefined, state.supplies);
+  const supply = supplyOf({ id: folder, renames }, state.supplies);
   const wanted = new Set(desired.documents.map(documentId));
   const remembered = new Map(supply?.documents.map((entry) => [documentId(entry), entry]));
   // A document that is stored and remembered exactly as the folder has it need not be parsed.
@@ -61,7 +65,11 @@ export async function compareScope(
     const [id, there] = [documentId(key), old.get(documentId(key))];
     const isStored =
       there?.content === content && there.format === format && (encrypted ?? there.encrypted) === there.encrypted;
-    return !isStored || (!partial && remembered.get(id)?.content.hash !== sha256(Buffer.from(content)));
+    return (
+      !isStored ||
+      renames !== undefined ||
+      (!partial && remembered.get(id)?.content.hash !== sha256(Buffer.from(content)))
+    );
   });
   for (const [id, { name, profile }] of [
     ...remembered,
@@ -75,9 +83,9 @@ export async function compareScope(
       freshSchemas.set(name, schema);
   const schemas = schemaChanges(before.schemas, freshSchemas);
   const bound = Object.fromEntries(schemas.map(({ name }) => [name, freshSchemas.get(name)]));
-  const source = partial ? undefined : { plan: '' };
+  const source = partial ? undefined : { plan: '', name: request.source };
   const planned = await plan(
-    { changes, expectedRelease: record.release, schemas: bound, force, reapply, source },
+    { changes, expectedRelease: record.release, schemas: bound, force, ...mergeOptionsOf(request), source },
     state,
     budgetOf(scope),
   );
@@ -96,9 +104,8 @@ export async function compareScope(
   const differing = new Set([...drift.map(({ document }) => document), ...unmanaged]);
   const outsideEdits = editsOf(differing, state.supplies.later);
   const after = { scope, release: record.release + 1, documents: planned.documents, schemas: freshSchemas };
-  const { failedRelease } = planned;
   const notes = { outsideEdits, drift, warnings: [...new Set([...warnings, ...moves])] };
-  return { before, after, documents, schemas, unmanaged, news, failedRelease, ...notes };
+  return { before, after, documents, schemas, unmanaged, news, ...notes };
 }
 
 function editsOf(differing: ReadonlySet<string>, releases: readonly ReleaseRecord[]): ScopePlan['outsideEdits'] {

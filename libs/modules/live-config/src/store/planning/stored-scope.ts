@@ -15,7 +15,7 @@ import { documentId, type Scope } from '../../values/names.js';
 import { unlessDenied } from '../../znodes/client-port.js';
 import { batchesOf, readDocuments, readSchemas } from '../../znodes/read-documents.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
-import { readSupplies } from '../reading/read-supplies.js';
+import { readLineage, readSupplies } from '../reading/read-supplies.js';
 import { warnOfEach } from './application-warnings.js';
 
 export interface ReadContext extends Pick<SecretsContext, 'keys' | 'scope'> {
@@ -33,6 +33,7 @@ export function planContextOf(context: ReadContext): SecretsContext {
     intact: (entries, inline = context.inline) => readIntact(entries, { ...context, inline }),
     content: (entry) => reader.content(scope, entry.content, context.inline, signal),
     record: (release) => reader.intactRecord(scope, release, signal),
+    lineage: (base) => readLineage(reader, scope, base, signal),
     schemas: (record) => readSchemas(reader, scope, record, { signal }),
     inherited: () => readInherited(context),
     layers: (profiles) => layersOf(scope, profiles),

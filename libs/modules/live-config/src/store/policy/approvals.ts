@@ -1,9 +1,11 @@
 import type { CallOptions } from '@corral/client';
 import type { HostClock } from '@corral/timing';
 import { type Draft, type DraftBuilder, inlineOf } from '../../plan/draft.js';
+import { plan } from '../../plan/plan.js';
 import type { StagingPlan } from '../../plan/types.js';
 import { diffInBackground } from '../../records/offload.js';
 import { EMPTY_RECORD, type ReleaseRecord } from '../../records/record.js';
+import { budgetOf } from '../../values/background/run-in-background.js';
 import type { DocumentDiff } from '../../values/diff/documents.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { ConflictError, ForbiddenError, LiveConfigError } from '../../values/errors.js';
@@ -11,12 +13,12 @@ import { checkName, checkText, documentId } from '../../values/names.js';
 import { type ConfigClient, withSignal } from '../../znodes/client-port.js';
 import { readDocuments } from '../../znodes/read-documents.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
+import { readState } from '../planning/stored-scope.js';
 import type { Publisher } from '../publishing/publisher.js';
 import { isRace } from '../publishing/release-writer.js';
 import type { Remover } from '../publishing/remover.js';
 import { identitiesOf } from './identity.js';
 import type { Approval, Decision, Proposal, ProposalStore, ProposedChange } from './proposal-store.js';
-import { rebaseDraft } from './rebase.js';
 
 type Call = Pick<CallOptions, 'signal'>;
 
@@ -114,8 +116,8 @@ export class Approvals {
     const intent = { ...how, scope, build, touches: changes.map(documentId), comment, signal };
     try {
       const { staging } = await this.#in.publisher.plan({ ...intent, force: true, skipsSchemas: true });
-      const { state: _state, warnings: _warnings, ...plan } = staging;
-      return plan;
+      const { state: _state, warnings: _warnings, ...stages } = staging;
+      return stages;
     } catch (error) {
       if (!(error instanceof LiveConfigError)) throw error;
       return {};
@@ -129,10 +131,9 @@ export class Approvals {
     draft: Draft,
     signal?: AbortSignal,
   ): Promise<Draft> {
-    if (keys === undefined || current.release === approval.base) return draft;
-    const { keys: ring, reader } = this.#in;
-    const base = await reader.recordOf(approval.scope, approval.base, signal);
-    return rebaseDraft(draft, keys, { base, current }, { scope: approval.scope, keys: ring, reader, signal });
+    const { base, scope } = approval;
+    const state = await readState(current, { ...this.#in, scope, signal }, { isFile: false, inherited: [] });
+    return (await plan({ proposed: { draft, base, keys } }, state, budgetOf(scope))).draft;
   }
 
   /**
@@ -214,7 +215,7 @@ const decided = (proposal: Proposal, status: 'approved' | 'rejected', decision: 
 function notPending({ base, decision, id, status }: Approval): ConflictError {
   const why =
     decision === undefined
-      ? `: a change since release ${base} conflicts with it; propose the change again`
+      ? `: a change since release ${base} conflicts with it, or its source no longer asks for it; propose the change again`
       : ` by ${decision.by}`;
   return Object.assign(new ConflictError(base), { message: `approval ${id} is ${status}${why}` });
 }

@@ -4,6 +4,7 @@ import { decodeRecord, encodeRecord } from '@corral/primitives';
 import { isDeepStrictEqual } from 'node:util';
 import type { Draft } from '../../plan/draft.js';
 import type { RolloutChoice } from '../../plan/policy.js';
+import { unlessUnreadable } from '../../plan/secret-holders.js';
 import { type ContentRef, decodeContent, sha256 } from '../../records/content.js';
 import { rewriteSecrets, tokensInBackground } from '../../records/offload.js';
 import type { DocumentEntry, ReleaseRecord } from '../../records/record.js';
@@ -22,11 +23,18 @@ import {
 } from '../../values/errors.js';
 import { limits } from '../../values/limits.js';
 import { describeScope, documentId, type Scope } from '../../values/names.js';
-import { childrenOf, type ConfigClient, ensureZnode, hasCode, withSignal } from '../../znodes/client-port.js';
+import {
+  childrenOf,
+  type ConfigClient,
+  ensureZnode,
+  hasCode,
+  unlessDenied,
+  withSignal,
+} from '../../znodes/client-port.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import { unlessRace } from '../publishing/release-writer.js';
 import { identitiesOf, type OnBehalfOf } from './identity.js';
-import { areUntouched, proposedKeys } from './rebase.js';
+import { areUntouched, proposedKeys } from './proposed-keys.js';
 
 /** Of one namespace. At this number, the older half of those that are no longer pending is deleted. */
 const PROPOSALS_MAX = 1000;
@@ -48,7 +56,7 @@ export interface Approval {
   readonly id: string;
   readonly scope: Scope;
   readonly kind: 'release' | 'removal';
-  /** `outdated` means that a release after `base` conflicts with the proposal, as by changing one of its keys, so the proposal can no longer be approved. */
+  /** `outdated` means that a release after `base` conflicts with the proposal, as by changing one of its keys, or that its file or folder no longer asks for it. The proposal can then no longer be approved. */
   readonly status: 'approved' | 'outdated' | 'pending' | 'rejected';
   /** The release that the proposal is based on. */
   readonly base: number;
@@ -187,6 +195,35 @@ export class ProposalStore {
     const path = this.#path(approval.scope.namespace, approval.id);
     const data = Buffer.from(encodeRecord({ approval, identities }));
     return [ops.set(path, data, version), ops.delete(`${path}/change`, 0)];
+  }
+
+  /** Lists the pending proposals that a source has made, in one scope or in all of a namespace. */
+  async pendingFrom(
+    source: string,
+    namespace: string,
+    signal: AbortSignal | undefined,
+    scope?: Scope,
+  ): Promise<Proposal[]> {
+    const found: Proposal[] = [];
+    for (const proposal of (await this.list(namespace, signal).catch(unlessDenied)) ?? []) {
+      const { approval } = proposal;
+      if (approval.status !== 'pending' || approval.scope.application !== (scope ?? approval.scope).application)
+        continue;
+      // It may have been decided since the list was read.
+      const change = await this.changeOf(approval, signal).catch(unlessUnreadable);
+      if (change?.draft?.supply?.file === source) found.push(proposal);
+    }
+    return found;
+  }
+
+  /** Outdates the pending proposals of a source, except for the one that it still asks for. */
+  async outdateFrom(source: string, scope: Scope, signal: AbortSignal | undefined, wanted?: string): Promise<void> {
+    for (const { approval, identities, version } of await this.pendingFrom(source, scope.namespace, signal, scope)) {
+      if (approval.id === wanted) continue;
+      const data = Buffer.from(encodeRecord({ approval: { ...approval, status: 'outdated' }, identities }));
+      const write = ops.set(this.#path(scope.namespace, approval.id), data, version);
+      await this.#client.multi([write], withSignal(signal)).catch(unlessRace);
+    }
   }
 
   /** The id of the proposer's pending proposal with the same effect. A pipeline repeats itself with another commit and plan. */

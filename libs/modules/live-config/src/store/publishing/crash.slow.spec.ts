@@ -202,7 +202,7 @@ describe('a store on a follower that lags', () => {
     const repeated = await late.rollback(SCOPE, back.release);
     stage.ensemble.stopAutomatic();
     expect(status.release).toBe(started.release.release);
-    expect(repeated.release.rollbackOf).toBe(back.release);
+    expect(repeated).toMatchObject({ isUnchanged: true, release: { release: back.release } });
   });
 });
 

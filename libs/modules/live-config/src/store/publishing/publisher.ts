@@ -20,7 +20,7 @@ import { checkRolloutSpec } from '../../records/rollout-spec.js';
 import type { ReleaseResult, ReleaseSource, RollbackOptions } from '../../records/types.js';
 import { type Group, groupsOf } from '../../rollout/groups.js';
 import { budgetOf, type TimeBudget } from '../../values/background/run-in-background.js';
-import { ForbiddenError, ValidationError } from '../../values/errors.js';
+import { ApprovalRequiredError, ForbiddenError, ValidationError } from '../../values/errors.js';
 import { limits } from '../../values/limits.js';
 import { checkText, describeScope, type Scope } from '../../values/names.js';
 import { unlessDenied } from '../../znodes/client-port.js';
@@ -105,7 +105,8 @@ export class Publisher {
 
   /** Returns what `make` would commit now. @throws as `ConfigStore.publish` */
   async plan(intent: Intent): Promise<PlannedRelease> {
-    return this.#plan(await this.#prepare(intent));
+    const { commit, findings, policy } = await this.#prepare(intent);
+    return { ...(await this.#in.writer.plan(commit)), policy, ...findings() };
   }
 
   /** @throws as `ConfigStore.publish` */
@@ -113,18 +114,28 @@ export class Publisher {
     const { approval, scope, signal } = intent;
     const wait = intent.wait && checkWait(intent.wait);
     const prepared = await this.#prepare(intent);
+    const { policy } = prepared;
     let { commit } = prepared;
-    if (prepared.policy.requireApproval && approval === undefined) {
-      const planned = await this.#plan(prepared);
-      if (!isRecordOnly(planned)) return this.#propose(planned, intent);
-      commit = { ...commit, expectedRelease: planned.base.release };
+    if (policy.requireApproval && approval === undefined) {
+      const checked = await this.#in.writer.plan(commit);
+      const planned = { ...checked, policy, ...prepared.findings() };
+      if (!(await this.#in.writer.isUnchanged(commit, checked))) return this.#propose(planned, intent);
+      commit = { ...commit, mustBeUnchanged: true };
     }
-    const record = await this.#in.writer.commit(commit);
-    const { kept = [], staging, warnings } = prepared.findings();
+    const { record, unchanged } = await this.#in.writer.commit(commit);
+    // An approval carries out an earlier run of its source, so it says nothing about what the source asks for now.
+    const source = unchanged === undefined ? record.file : unchanged.supply?.file;
+    if (source && approval === undefined) await this.#in.proposals.outdateFrom(source, scope, signal);
+    const {
+      kept = [],
+      staging,
+      warnings = [],
+    } = unchanged ? { ...unchanged.findings, staging: AT_ONCE } : prepared.findings();
     const { groups, strategySkipped } = staging;
-    if (record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
+    if (unchanged === undefined && record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
     return {
       release: describeRecord(record),
+      ...(unchanged && { isUnchanged: true }),
       ...(strategySkipped && { strategySkipped }),
       ...(groups && { groups }),
       ...(kept.length > 0 && { kept }),
@@ -147,10 +158,6 @@ export class Publisher {
       prepared.map(({ commit }) => commit),
       readOthers,
     );
-  }
-
-  async #plan({ commit, findings, policy }: Prepared): Promise<PlannedRelease> {
-    return { ...(await this.#in.writer.plan(commit)), policy, ...findings() };
   }
 
   async #prepare(intent: Intent): Promise<Prepared> {
@@ -240,7 +247,7 @@ export class Publisher {
   }
 
   /** Stores a change that could be released now as a proposal. @throws ApprovalRequiredError */
-  #propose(planned: PlannedRelease, options: Intent): Promise<never> {
+  async #propose(planned: PlannedRelease, options: Intent): Promise<never> {
     const { base, record } = planned;
     const { findings: _findings, ...draft } = planned.draft;
     const { author, changes, comment, createdAtMs } = record;
@@ -262,7 +269,13 @@ export class Publisher {
     const change = { draft, force, rollout, source, strategy, ...judgingOf(options) };
     // A folder, a rollback and a schema stand for a whole state, which must not be merged with another.
     const isMergeable = (source ?? draft.rollbackOf) === undefined && schemas.length === 0;
-    return this.#in.proposals.propose(summary, change, options, isMergeable ? base : undefined);
+    try {
+      return await this.#in.proposals.propose(summary, change, options, isMergeable ? base : undefined);
+    } catch (error) {
+      if (error instanceof ApprovalRequiredError && draft.supply !== undefined)
+        await this.#in.proposals.outdateFrom(draft.supply.file, options.scope, options.signal, error.approval);
+      throw error;
+    }
   }
 
   /** Runs the collector. An error is only logged, because the release has already been made. */
@@ -280,10 +293,6 @@ const changedSchemas = ({ base, draft }: PlannedRelease): string[] =>
   Object.keys({ ...base.schemas, ...draft.schemas }).filter(
     (name) => base.schemas[name]?.hash !== draft.schemas[name]?.hash,
   );
-
-/** A release that only remembers a file changes nothing, so there is nothing to approve. */
-const isRecordOnly = (planned: PlannedRelease): boolean =>
-  planned.draft.supply !== undefined && planned.record.changes.length + changedSchemas(planned).length === 0;
 
 const checkSource = ({ commit, plan }: ReleaseSource): ReleaseSource => ({
   plan: checkText('source.plan', plan, limits.nameLengthMax),

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { checkChanges, type DraftBuilder } from '../../plan/draft.js';
-import { type Plan, plan } from '../../plan/plan.js';
+import { type ChangePlan, plan } from '../../plan/plan.js';
 import { checkEdits } from '../../plan/resolve-edits.js';
-import { failureInWords, fileOf } from '../../plan/supplies.js';
+import { comesFromSource } from '../../plan/sources.js';
 import { checkRolloutSpec } from '../../records/rollout-spec.js';
-import type { PublishOptions, ReleaseRequest } from '../../records/types.js';
+import type { MergeOptions, PublishOptions, ReleaseRequest } from '../../records/types.js';
 import { budgetOf } from '../../values/background/run-in-background.js';
 import { checkOptionNames, checkWhole } from '../../values/check-value.js';
 import { ConflictError, InvalidInputError } from '../../values/errors.js';
@@ -26,7 +26,7 @@ export interface StateSources extends Pick<ReadContext, 'keys' | 'reader'> {
 export function intentOf(request: ReleaseRequest, options: PublishOptions, sources: StateSources): Intent {
   checkOptionNames(request, RELEASE_REQUEST);
   checkOptionNames(options, PUBLISH_OPTIONS);
-  const { changes, comment = '', expectedRelease, file, rollout, schemas = {}, source } = request;
+  const { changes, comment = '', expectedRelease, file, revert, rollout, schemas = {}, source } = request;
   const { keys, reader, subscribers } = sources;
   const { signal } = options;
   const scope = checkScope(request.scope);
@@ -35,10 +35,15 @@ export function intentOf(request: ReleaseRequest, options: PublishOptions, sourc
   if (expectedRelease !== undefined) checkWhole('expectedRelease', expectedRelease, 0, limits.releaseMax);
   if (file !== undefined) checkText('file', file, limits.hostLengthMax);
   const edits = checkEdits(request.edits ?? []);
-  if (checkChanges(changes).length + edits.length + Object.keys(schemas).length === 0 && source === undefined)
-    throw new InvalidInputError('changes', 'must hold a change');
-  const [budget, isFile] = [budgetOf(scope), fileOf(request) !== undefined];
-  let first: Plan | undefined;
+  checkMergeOptions(request);
+  const hasChange =
+    checkChanges(changes).length + edits.length + Object.keys(schemas).length > 0 || source !== undefined;
+  if (revert !== undefined) checkWhole('revert', revert, 1, limits.releaseMax);
+  if (revert !== undefined && hasChange)
+    throw new InvalidInputError('revert', 'cannot be combined with another change');
+  if (revert === undefined && !hasChange) throw new InvalidInputError('changes', 'must hold a change');
+  const [budget, isFile] = [budgetOf(scope), comesFromSource(request)];
+  let first: ChangePlan | undefined;
   // Each attempt plans anew, so that a file conflicts with nothing, and an edit only with a change of the same key.
   const build: DraftBuilder = async (base) => {
     const profilesInUse =
@@ -46,8 +51,6 @@ export function intentOf(request: ReleaseRequest, options: PublishOptions, sourc
     const declared = await subscribers.declaredKeys(scope, signal);
     const state = await readState(base, { scope, keys, reader, signal }, { declared, isFile, profilesInUse });
     const planned = await plan({ ...request, edits }, state, budget);
-    if (planned.failedRelease !== undefined)
-      throw new InvalidInputError(file ?? 'the folder', failureInWords(planned.failedRelease));
     const contested = edits.find((_edit, i) => first && !isDeepStrictEqual(first.replaced[i], planned.replaced[i]));
     if (contested !== undefined) throw new ConflictError(base.release, [], `; changed meanwhile: ${contested.name}`);
     first ??= planned;
@@ -60,9 +63,19 @@ export function intentOf(request: ReleaseRequest, options: PublishOptions, sourc
     build,
     budget,
     touches: isFile ? [] : changes.map(documentId),
-    comment: comment || summaryOf(edits, changes.length),
+    comment: comment || (revert === undefined ? summaryOf(edits, changes.length) : `reverted release ${revert}`),
     ...emergencyOf(request),
   };
+}
+
+/** @throws InvalidInputError */
+export function checkMergeOptions({ keep = [], renamedFrom, take = [] }: MergeOptions): void {
+  if (renamedFrom !== undefined) checkText('renamedFrom', renamedFrom);
+  for (const [field, names] of Object.entries({ keep, take }))
+    if (!Array.isArray(names)) throw new InvalidInputError(field, 'must be a list of keys');
+  const kept = new Set(keep);
+  const both = take.find((name) => kept.has(name));
+  if (both !== undefined) throw new InvalidInputError(both, 'cannot be both taken and kept');
 }
 
 /** Names the keys, for a release that has no comment. */

@@ -42,6 +42,7 @@ import { ScopeIndex } from '../maintenance/scope-index.js';
 import { readSupplies } from '../reading/read-supplies.js';
 import { operationOf, type Precondition, withinJointSize } from './precondition.js';
 import { rememberSecrets } from './remember-secrets.js';
+import { UnchangedScopes } from './unchanged-scopes.js';
 
 /**
  * How often a release is retried after another client has released other documents first. The limit is high, because a busy rival wins over
@@ -66,6 +67,8 @@ export interface Commit {
   readonly repeats?: ReleaseRecord | undefined;
   /** The documents that the release intends to change. If another release changes one of them meanwhile, that is a conflict. */
   readonly touches: readonly string[];
+  /** If true, a draft that changes anything is a conflict, because it has not been approved. */
+  readonly mustBeUnchanged?: boolean;
   /** Judges each attempt before anything is written, and throws to refuse it. */
   readonly judge: (record: ReleaseRecord, draft: Draft) => Promise<Verdict>;
   /**
@@ -74,6 +77,13 @@ export interface Commit {
    */
   readonly isSynced?: boolean;
   readonly signal: AbortSignal | undefined;
+}
+
+export interface Committed {
+  /** The new release, or the one that has the values already. */
+  readonly record: ReleaseRecord;
+  /** The draft, if it has changed nothing, so that no release was made. */
+  readonly unchanged?: Draft;
 }
 
 export interface Verdict {
@@ -116,6 +126,7 @@ export class ReleaseWriter {
   readonly #clock: HostClock;
   readonly #rollouts: ScopeIndex;
   readonly #removed: ScopeIndex;
+  readonly #unchanged: UnchangedScopes;
 
   constructor(client: ConfigClient, reader: ScopeReader, clock: HostClock) {
     this.#client = client;
@@ -123,6 +134,7 @@ export class ReleaseWriter {
     this.#clock = clock;
     this.#rollouts = new ScopeIndex(client, rolloutsPath(reader.root));
     this.#removed = new ScopeIndex(client, removedPath(reader.root));
+    this.#unchanged = new UnchangedScopes(client, reader);
   }
 
   #begin(): Attempts {
@@ -136,7 +148,7 @@ export class ReleaseWriter {
   }
 
   /** @throws ConflictError | RolloutActiveError | FencedError, and what `make` and `judge` throw; then nothing was released. */
-  async commit(commit: Commit): Promise<ReleaseRecord> {
+  async commit(commit: Commit): Promise<Committed> {
     const attempts = this.#begin();
     const { scope, signal } = commit;
     for (let attempt = 0; ; attempt += 1) {
@@ -147,18 +159,33 @@ export class ReleaseWriter {
       // This must follow the read of the current release. Otherwise an earlier attempt that succeeds in between would be mistaken for
       // another publisher's release.
       const made = await this.#findMade(scope, attempts, signal);
-      if (made !== undefined) return made;
+      if (made !== undefined) return { record: made };
       if (attempt === ATTEMPTS_MAX) {
         throw new ConflictError(current.stable?.release ?? 0, [], `; gave up after ${ATTEMPTS_MAX} attempts`);
       }
       // Only the first attempt has this check, because the first releases of many other applications would fail it again and again.
       const defaults = attempt === 0 && current.stable !== undefined ? await this.#unchangedDefaults(commit) : [];
-      const release = await this.#check(commit, from, attempt, attempts);
+      const duringRollout = await this.#unchanged.findDuringRollout(commit, from);
+      const release = duringRollout ? undefined : await this.#check(commit, from, attempt, attempts);
+      const unchanged = duringRollout ?? (await this.#unchanged.find(commit, release!));
+      if (unchanged !== undefined) {
+        if (await this.#write(commit, await this.#unchanged.operations(commit, from, unchanged).catch(unlessRace)))
+          return { record: unchanged.base, unchanged: unchanged.draft };
+        continue;
+      }
+      if (commit.mustBeUnchanged === true || release === undefined)
+        throw new ConflictError(current.stable?.release ?? 0);
       const preconditions = [...defaults, ...release.preconditions];
       attempts.tried.add(release.record.release);
       if (await this.#write(commit, await this.#operations(commit, { ...release, preconditions })))
-        return release.record;
+        return { record: release.record };
     }
+  }
+
+  /** Whether a planned release would change nothing, so that `commit` would make none. */
+  async isUnchanged(commit: Commit, release: CheckedRelease): Promise<boolean> {
+    const duringRollout = await this.#unchanged.findDuringRollout(commit, release.from);
+    return (duringRollout ?? (await this.#unchanged.find(commit, release))) !== undefined;
   }
 
   /** Returns a check that fails if the defaults have a release while an application's is built, because that may make a key secret. */
@@ -245,14 +272,22 @@ export class ReleaseWriter {
     const draft = await commit.make(base);
     const release = await this.#nextRelease(scope, current, attempt, signal);
     let record = recordOf(commit, draft, { base, current }, release, attempts);
+    const ofNote: Precondition[] = [];
     if (draft.supply !== undefined) {
       // The supplies are read only now, because other files may have been released while a proposal waited.
-      const { file, ...supply } = draft.supply;
-      const supplied = withSupply(await readSupplies(this.#reader, scope, base.release, signal), file, supply);
-      record = { ...record, file, supplied };
+      const supplies = await readSupplies(this.#reader, scope, base.release, signal);
+      record = { ...record, file: draft.supply.file, supplied: withSupply(supplies, draft.supply) };
+      ofNote.push({ path: this.#reader.paths(scope).supplies, version: supplies.noteVersion });
     }
     const verdict = await commit.judge(record, draft);
-    return { ...verdict, base, draft, record: verdict.rollout ? { ...record, isGradual: true } : record, from };
+    return {
+      ...verdict,
+      preconditions: [...verdict.preconditions, ...ofNote],
+      base,
+      draft,
+      record: verdict.rollout ? { ...record, isGradual: true } : record,
+      from,
+    };
   }
 
   /**
@@ -319,6 +354,7 @@ export class ReleaseWriter {
   /** Sends the multi of a release. It returns false if another release was first, or if the answer was lost. */
   async #write(commit: Commit, operations: MultiOperation[] | undefined): Promise<boolean> {
     if (operations === undefined) return false;
+    if (operations.length === 0) return true;
     try {
       await this.#client.multi(operations, { ...withSignal(commit.signal), fence: commit.fence });
       return true;
@@ -418,7 +454,7 @@ function checkBase({ expectedRelease, touches }: Commit, first: ReleaseRecord | 
 
 function recordOf(
   { author, comment, origin }: Commit,
-  { documents, schemas, rollbackOf }: Draft,
+  { documents, schemas, revertOf, rollbackOf }: Draft,
   { base, current }: { readonly base: ReleaseRecord; readonly current: CurrentRelease },
   release: number,
   { id, createdAtMs }: Attempts,
@@ -434,6 +470,7 @@ function recordOf(
     ...removed,
     ...unfinished,
     file: null,
+    ...(revertOf === undefined ? {} : { revertOf }),
     ...(rollbackOf === undefined ? {} : { rollbackOf }),
     documents,
     schemas,

@@ -1,21 +1,21 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Draft, DraftBuilder } from '../../plan/draft.js';
-import { checkRestoredKeys, keepRestoredSecrets } from '../../plan/keep-secrets.js';
 import { KeyReader } from '../../plan/key-reader.js';
+import { plan } from '../../plan/plan.js';
 import { CONTROLLER } from '../../plan/supplies.js';
 import type { ReleaseRecord } from '../../records/record.js';
 import type { OutsideEdit, RollbackOptions } from '../../records/types.js';
+import { budgetOf } from '../../values/background/run-in-background.js';
 import { checkOptionNames } from '../../values/check-value.js';
 import { ForbiddenError, InvalidInputError, NotFoundError, ValidationError } from '../../values/errors.js';
 import type { FlatKeys } from '../../values/keys/key-names.js';
 import { checkText, describeScope, documentId, type Scope } from '../../values/names.js';
 import { previousRelease, releasesBackwards, withdrawalsSince } from '../../znodes/withdrawals.js';
 import { warnOfOtherHalves } from '../planning/application-warnings.js';
-import { planContextOf, type ReadContext } from '../planning/stored-scope.js';
+import { type ReadContext, readState } from '../planning/stored-scope.js';
 import { checkRelease } from '../reading/release-history.js';
 import { ROLLBACK_OPTIONS } from '../store-options.js';
 import type { Intent } from './publisher.js';
-import { repeatRelease } from './release-builders.js';
 import type { StateSources } from './release-changes.js';
 
 /** `run` commits a release, or only plans it. */
@@ -119,21 +119,25 @@ async function releaseAgain<Result>(
   const { reader, subscribers } = maker;
   const mayEncrypt = async (): Promise<boolean> =>
     isEmergency !== true && (await subscribers.list(scope, signal)).every(({ failed }) => failed === undefined);
-  const keys = maker.keys !== undefined && (await mayEncrypt()) ? maker.keys : undefined;
-  const repeat = repeatRelease(reader, scope, repeats, options);
+  const { withSchemas, withSecrets } = options;
+  const rollback = {
+    target: repeats,
+    withSchemas,
+    withSecrets,
+    mayEncrypt: maker.keys !== undefined && (await mayEncrypt()),
+  };
   const build: DraftBuilder = async (base) => {
-    const draft = await repeat(base);
-    await checkRestoredKeys(draft, base, planContextOf({ scope, keys: maker.keys, reader, signal }));
-    const kept = await keepRestoredSecrets(draft, base, planContextOf({ scope, keys, reader, signal }));
-    const history = new KeyReader(planContextOf({ scope, keys: maker.keys, reader, signal }));
+    const state = await readState(base, { scope, keys: maker.keys, reader, signal }, { isFile: false, inherited: [] });
+    const { draft } = await plan({ rollback }, state, budgetOf(scope));
+    const history = new KeyReader(state);
     const change = { base: base.release, keysAfter: (id: string) => history.keysInDraft(draft, id) };
     const undone = await undoneEmergencies(change, repeats.release, history, { scope, reader, signal });
     const foreign = undone.find(({ author }) => author !== CONTROLLER && author !== (options.author ?? maker.author));
     if (foreign !== undefined && options.force !== true)
       throw new InvalidInputError('rollback', `was refused: ${describeUndone(foreign)}; to undo it, pass --force`);
     const halves = await warnOfOtherHalves(base, repeats.release, { scope, reader, signal });
-    const warnings = [...kept.warnings, ...halves, ...notes, ...undone.map(describeUndone)];
-    return { ...kept.draft, ...(options.judgedBy && { judgedBy: options.judgedBy }), findings: { warnings, undone } };
+    const warnings = [...(draft.findings?.warnings ?? []), ...halves, ...notes, ...undone.map(describeUndone)];
+    return { ...draft, ...(options.judgedBy && { judgedBy: options.judgedBy }), findings: { warnings, undone } };
   };
   return maker.run({ ...options, scope, build, touches: repeats.documents.map(documentId) });
 }

@@ -85,8 +85,7 @@ describe('a value that replaces a secret', () => {
     ['the same password', 'first', (): ConfigStore => keyed],
     ['its mask, even without keys', '{encrypted}', (): ConfigStore => store],
   ])('changes nothing if it is %s', async (_what, value, storeOf) => {
-    const { release } = await write(storeOf(), `db: { password: "${value}" }`);
-    expect(release.changes).toEqual([]);
+    expect(await write(storeOf(), `db: { password: "${value}" }`)).toMatchObject({ isUnchanged: true });
   });
 
   it('is refused without keys, unless it says that it is no secret', async () => {

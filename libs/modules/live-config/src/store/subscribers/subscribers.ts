@@ -2,7 +2,7 @@ import { ErrorCode, nodeName } from '@corral/model';
 import { backoffMs } from '@corral/primitives';
 import { type HostClock, pauseUnlessAborted } from '@corral/timing';
 import { KeyReader } from '../../plan/key-reader.js';
-import { WHOLE_DOCUMENT } from '../../plan/restore-keys.js';
+import { WHOLE_DOCUMENT } from '../../plan/merge-keys.js';
 import { type Ack, withoutDetails } from '../../records/ack.js';
 import { type CurrentRelease, releaseFor } from '../../records/current-release.js';
 import { type Ending, endingNameOf, isAbrupt } from '../../records/ending.js';

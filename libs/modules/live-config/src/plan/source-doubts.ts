@@ -1,0 +1,107 @@
+/** A name can be wrong: two files may share it, and one file may have got a new one. These guesses only refuse, and never decide a result. */
+import type { Supply } from '../records/record.js';
+import { overridesDocument } from '../values/effective.js';
+import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
+import { InvalidInputError } from '../values/errors.js';
+import { describeScope, documentId } from '../values/names.js';
+import { listKeys } from './conflicts.js';
+import type { State } from './inputs.js';
+import { entryIn, reveal, type Side, sideOf } from './key-reader.js';
+import { isSameValue, type PlacedKeys, WHOLE_DOCUMENT } from './merge-keys.js';
+import { describeSource, nameOfSource, type Source } from './sources.js';
+import { TRAFFIC_APPLICATION } from './traffic/traffic-documents.js';
+
+/** The keys of one document in a merge. */
+interface Versions extends Readonly<Record<'file' | 'supplied', Side>> {
+  readonly id: string;
+  readonly entry: unknown;
+  readonly others: ReadonlyMap<string, PlacedKeys>;
+}
+
+/** Another source of the same name looks like one that has deleted everything. `{}` asks for that. @throws InvalidInputError */
+export function checkIsSameSource(
+  source: Source,
+  all: readonly Versions[],
+  last: Supply | undefined,
+  { scope }: State,
+): void {
+  if (last === undefined || last.documents.length > all.filter(({ entry }) => entry).length) return;
+  // The plan of the whole folder decides whether it may delete its defaults.
+  if (source.isFolder && scope.application === undefined && all.every(({ file }) => !file.document)) return;
+  const before = all.flatMap(({ supplied }) => [...supplied.keys.keys()]);
+  const after = new Set(all.flatMap(({ file }) => [...file.keys.keys()]));
+  const keepsDocument = all.some(({ entry, file }) => entry && file.document);
+  const isRewritten = keepsDocument && (before.length === 1 || after.size === 0);
+  if (before.length === 0 || isRewritten || before.some((name) => after.has(name))) return;
+  throw new InvalidInputError(
+    describeScope(scope),
+    `would lose every key of the source ${nameOfSource(source.id)}, so this may be the wrong one; if it is another source, name it with --source, and if it is right, pass --reapply`,
+  );
+}
+
+/**
+ * Nobody tells Corral that a file has gone, so after a rename its old name would hold on to the keys that the file deletes. The doubt ends
+ * with the step of a rename, or once the other source has dropped the keys that both have. @throws InvalidInputError
+ */
+export function checkIsNoRename(source: Source, { entry, file, id, others, supplied }: Versions, state: State): void {
+  for (const [other, keys] of others) {
+    const own = entry === undefined ? file.keys : supplied.keys;
+    const shared = [...keys].filter(([name, { value }]) => isSameValue(value, own.get(name)?.value));
+    // A file that sets a key differently is an overlay of 0.7.0, or is refused for that.
+    const differs = [...keys].some(([name, { value }]) => own.has(name) && !isSameValue(value, own.get(name)!.value));
+    if (differs || shared.length * 2 <= keys.size) continue;
+    const dropped = [...keys.keys()].filter((name) => !file.keys.has(name) && (entry === undefined || own.has(name)));
+    if (dropped.length === 0) continue;
+    const name = describeSource(other, state.supplies);
+    throw new InvalidInputError(
+      `source ${nameOfSource(source.id)}`,
+      `repeats most of the source ${name}, which would keep ${listKeys(dropped.map((each) => ({ document: id, name: each })))}; after a rename, pass --renamed-from ${name}, and if both are in use, --force`,
+    );
+  }
+}
+
+/** Returns the number that states the place of a file, as in `10-base.yaml`. The sections of a Spring file are in their own order. */
+const placeOf = ({ name }: EncryptableDocument): number => Number(/^\d+/u.exec(name)?.[0] ?? NaN);
+const isOrderStated = (weaker: EncryptableDocument, stronger: EncryptableDocument): boolean =>
+  placeOf(weaker) < placeOf(stronger) || stronger.name.startsWith(`${weaker.name.split('.section-')[0]!}.section-`);
+
+/**
+ * The files of one layer are merged by name, so `test.json` would win over `production.json` by the accident of the alphabet. Two files that
+ * differ already in the stored documents do not block a change. `documents` are all those of the folder. @throws InvalidInputError
+ */
+export async function checkOrderIsStated(
+  documents: readonly EncryptableDocument[],
+  changed: ReadonlySet<string>,
+  state: State,
+): Promise<void> {
+  // Each traffic document is read alone.
+  if (state.scope.application === TRAFFIC_APPLICATION) return;
+  const layers = new Set(documents.filter((each) => changed.has(documentId(each))).map(({ profile }) => profile));
+  for (const profile of layers) {
+    const layer = documents.filter((each) => each.profile === profile && each.format !== 'text');
+    const holders = new Map<string, { readonly document: EncryptableDocument; readonly keys: PlacedKeys }>();
+    for (const document of layer.length > 1 ? layer.sort((a, b) => (overridesDocument(a, b) ? 1 : -1)) : []) {
+      const { keys } = await reveal(document, state);
+      for (const [name, { value }] of keys) {
+        const weaker = holders.get(name);
+        holders.set(name, { document, keys });
+        if (weaker === undefined || name === WHOLE_DOCUMENT || isSameValue(weaker.keys.get(name)!.value, value))
+          continue;
+        if (isOrderStated(weaker.document, document)) continue;
+        const pair = [weaker.document, document].map(documentId);
+        if (await differAlready(pair, name, state)) continue;
+        throw new InvalidInputError(
+          pair.join(' and '),
+          `set ${name} differently, and only the alphabet would let ${pair[1]!} win; to make a file a profile, move it to a folder of that name, as ${document.name}/main.yaml; to state their order, begin the names with numbers, as in 10-${weaker.document.name} and 20-${document.name}`,
+        );
+      }
+    }
+  }
+}
+
+async function differAlready(ids: readonly string[], name: string, state: State): Promise<boolean> {
+  const [one, other] = await Promise.all(
+    ids.map(async (id) => (await sideOf(entryIn(state.base, id), state)).keys.get(name)),
+  );
+  return one !== undefined && other !== undefined && !isSameValue(one.value, other.value);
+}
