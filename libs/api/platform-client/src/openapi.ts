@@ -93,7 +93,7 @@ export interface paths {
           readonly comment: string;
           readonly createdAtMs: number;
           readonly release: number;
-          readonly source?: { readonly plan: string; readonly commit?: string };
+          readonly source?: { readonly plan: string; readonly commit?: string; readonly name?: string };
           readonly scope: string;
           readonly document: string;
           readonly value: unknown;
@@ -104,7 +104,7 @@ export interface paths {
           readonly comment: string;
           readonly createdAtMs: number;
           readonly release: number;
-          readonly source?: { readonly plan: string; readonly commit?: string };
+          readonly source?: { readonly plan: string; readonly commit?: string; readonly name?: string };
           readonly scope: string;
           readonly document: string;
           readonly value: unknown;
@@ -1073,7 +1073,11 @@ export interface components {
       readonly scopes: readonly components['schemas']['DesiredScopeDto'][];
       readonly prune?: boolean;
       readonly partial?: boolean;
+      readonly source?: string;
       readonly reapply?: boolean;
+      readonly renamedFrom?: string;
+      readonly take?: readonly string[];
+      readonly keep?: readonly string[];
       readonly force?: boolean;
       readonly resumes?: string;
       readonly rollout?: components['schemas']['RolloutDto'];
@@ -1106,7 +1110,7 @@ export interface components {
       readonly isNumber?: boolean;
       readonly unset?: boolean;
     };
-    readonly SourceDto: { readonly plan: string; readonly commit?: string };
+    readonly SourceDto: { readonly plan: string; readonly commit?: string; readonly name?: string };
     readonly WaitDto: { readonly share?: number; readonly timeoutMs?: number; readonly confirmed?: boolean };
     readonly PublishDto: {
       readonly author?: string;
@@ -1115,8 +1119,12 @@ export interface components {
       readonly fence?: components['schemas']['FenceDto'];
       readonly changes: readonly components['schemas']['ChangeDto'][];
       readonly edits?: readonly components['schemas']['KeyEditDto'][];
+      readonly revert?: number;
       readonly file?: string;
       readonly reapply?: boolean;
+      readonly renamedFrom?: string;
+      readonly take?: readonly string[];
+      readonly keep?: readonly string[];
       readonly force?: boolean;
       readonly promotedFrom?: string;
       readonly schemas?: { readonly [key: string]: unknown };
@@ -1134,12 +1142,20 @@ export interface components {
       readonly schemas?: { readonly [key: string]: unknown };
       readonly force?: boolean;
     };
-    readonly PlannedRollbackDto: { readonly release?: number; readonly withSchemas?: boolean };
+    readonly PlannedRollbackDto: {
+      readonly release?: number;
+      readonly withSchemas?: boolean;
+      readonly withSecrets?: boolean;
+    };
     readonly PlanReleaseDto: {
       readonly changes?: readonly components['schemas']['ChangeDto'][];
       readonly edits?: readonly components['schemas']['KeyEditDto'][];
+      readonly revert?: number;
       readonly file?: string;
       readonly reapply?: boolean;
+      readonly renamedFrom?: string;
+      readonly take?: readonly string[];
+      readonly keep?: readonly string[];
       readonly force?: boolean;
       readonly schemas?: { readonly [key: string]: unknown };
       readonly rollback?: components['schemas']['PlannedRollbackDto'];
@@ -1155,6 +1171,9 @@ export interface components {
       readonly defaults?: readonly components['schemas']['ChangeDto'][];
       readonly source?: components['schemas']['SourceDto'];
       readonly reapply?: boolean;
+      readonly renamedFrom?: string;
+      readonly take?: readonly string[];
+      readonly keep?: readonly string[];
     };
     readonly RollbackDto: {
       readonly author?: string;
@@ -1162,6 +1181,7 @@ export interface components {
       readonly expectedRelease?: number;
       readonly fence?: components['schemas']['FenceDto'];
       readonly force?: boolean;
+      readonly withSecrets?: boolean;
       readonly rollout?: components['schemas']['RolloutDto'];
       readonly withSchemas?: boolean;
       readonly strategy?: string;
@@ -1172,6 +1192,7 @@ export interface components {
     };
     readonly EmergencyRollbackDto: {
       readonly force?: boolean;
+      readonly withSecrets?: boolean;
       readonly reason: string;
       readonly author?: string;
       readonly wait?: components['schemas']['WaitDto'];
@@ -2416,7 +2437,7 @@ export interface components {
     };
     readonly Reencryption: { readonly release?: components['schemas']['Release']; readonly strategySkipped?: string };
     readonly Release: {
-      readonly source?: { readonly plan: string; readonly commit?: string };
+      readonly source?: { readonly plan: string; readonly commit?: string; readonly name?: string };
       readonly promotedFrom?: string;
       readonly approvedBy?: string;
       readonly emergency?: true;
@@ -2426,6 +2447,7 @@ export interface components {
       readonly comment: string;
       readonly createdAtMs: number;
       readonly rollbackOf?: number;
+      readonly revertOf?: number;
       readonly staged?: true;
       readonly withdrawn?: string;
       readonly changes: readonly components['schemas']['DocumentChange'][];
@@ -2440,6 +2462,7 @@ export interface components {
     readonly ReleaseList: { readonly releases: readonly components['schemas']['Release'][] };
     readonly ReleaseResult: {
       readonly release: components['schemas']['Release'];
+      readonly isUnchanged?: true;
       readonly acknowledgement?: components['schemas']['AcknowledgementReport'];
       readonly strategySkipped?: string;
       readonly groups?: readonly {
