@@ -2397,6 +2397,7 @@ export interface components {
         readonly comment: string;
         readonly keys?: readonly string[];
       }[];
+      readonly keptSecrets?: readonly { readonly document: string; readonly name: string }[];
       readonly kept?: readonly { readonly document: string; readonly name: string }[];
       readonly news?: readonly string[];
       readonly documents: readonly components['schemas']['DocumentDiff'][];

@@ -53,6 +53,21 @@ export function configurationSuite(stage: () => ConsoleStage): void {
     });
   });
 
+  it('reverts a release from the history', async () => {
+    const { browser, mesh } = stage();
+    await mesh.release({ percent: 10 });
+    const { release } = await mesh.release({ percent: 20 });
+    await browser.on('/configuration/shop/pricing?tab=history', async (page) => {
+      await page.getByRole('button', { name: `Revert ${release} …` }).click();
+      await page
+        .getByRole('dialog')
+        .getByRole('row', { name: /discount\.percent.*20.*10/ })
+        .waitFor();
+      await page.getByRole('button', { name: 'Revert', exact: true }).click();
+      await page.getByText(`Release ${release + 1} is applied by 2 of 2 instances`).waitFor();
+    });
+  });
+
   it('releases to some instances first, and then to all or to none', async () => {
     const { browser, mesh } = stage();
     const { release } = await mesh.release({ percent: 10 });

@@ -71,7 +71,7 @@ export function deliverySuite(stage: InterfaceStage): void {
       write('typed/first/main.yaml', 'a: 1');
       write('typed/second/main.yaml', 'a: 1');
       write('typed/second/_schemas/main.json', '{ "required": ["a"] }');
-      await expect(text(`apply ${join(stage.home, 'typed')} --namespace prod`)).rejects.toThrow(
+      await expect(text(`apply ${join(stage.home, 'typed')} --namespace prod --source typed`)).rejects.toThrow(
         /needs the role admin .* nothing was released/,
       );
       expect(await text('list')).not.toContain('first');

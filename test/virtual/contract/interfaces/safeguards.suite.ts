@@ -120,6 +120,31 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       expect([(await scene.config(`rollback ${scene.web}${words}`)).code, await scene.ports()]).toEqual([0, ports]);
     });
 
+    it('let revert undo the keys of one release, under the required strategy', async () => {
+      for (const words of ['server.port=2', 'title=later']) await scene.config(`set ${scene.web} ${words}`);
+      await scene.requireCanary();
+      expect((await scene.config(`revert ${scene.web} 2 --dry-run`)).stdout).toMatch(/server.port: 2 -> 1\n +affects/u);
+      expect([(await scene.config(`revert ${scene.web} 2`)).code, await scene.ports()]).toEqual([0, [1, 2]]);
+    });
+
+    it('let publish resolve a conflict, follow a rename, and repeat itself without a release', async () => {
+      const file = scene.write(1);
+      const publish = (hosts: string, flags = '') => {
+        writeFileSync(file, `server: { port: 1 }\nhosts: [${hosts}]`);
+        return scene.config(`publish ${scene.web} ${file} ${flags}`.trim());
+      };
+      await publish('a, b');
+      await scene.config(`set ${scene.web} hosts=["b"]`);
+      expect(await publish('a, b, c')).toMatchObject({ code: 1, stderr: expect.stringContaining('--keep hosts') });
+      expect((await publish('a, b, c', '--take hosts')).stdout).toContain(`released ${scene.web} 4`);
+      expect((await publish('c', '--source web')).stderr).toContain('--renamed-from main.yaml');
+      expect((await publish('c', '--source web --renamed-from main.yaml')).code).toBe(0);
+      expect(await publish('c', '--source web --wait')).toMatchObject({
+        code: 0,
+        stdout: `nothing to release: ${scene.web} stays at release 5\n`,
+      });
+    });
+
     it.each(['--wait', '--canary'])('go back only once if two people roll back a release with %s', async (flag) => {
       for (const words of ['2', `3 ${flag}`]) await scene.config(`set ${scene.web} server.port=${words}`);
       for (let i = 0; i < 2; i += 1) await scene.config(`rollback ${scene.web}`);
@@ -133,7 +158,7 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       const texts = scene.write(2).replace('main.yaml', 'texts.yaml');
       writeFileSync(texts, 'title: first');
       await scene.apply();
-      writeFileSync(texts, 'title: second');
+      writeFileSync(texts, 'title: first\nfooter: new');
       await scene.config(`rollback ${scene.web}`);
       scene.write(7, 'worker');
       expect([await scene.apply(), await scene.ports()]).toMatchObject([
@@ -172,13 +197,18 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       expect(await hint()).toBe(false);
     });
 
-    it('let apply name the pending proposals that its folder does not make', async () => {
+    it('let apply outdate the proposals that its folder no longer asks for', async () => {
       await scene.send('PUT', 'policy', { requireApproval: true });
       await stage.sleep(1000);
-      const apply = async (port: number) => (scene.write(port), (await scene.apply()).stderr);
-      expect([await apply(2), await apply(2)].join()).not.toContain('config reject');
-      const [{ id }] = (await scene.send('GET', 'approvals')).approvals;
-      expect(await apply(3)).toContain(`config reject ${scene.namespace} ${id} REASON`);
+      const statusesAfter = async (port: number): Promise<unknown[]> => {
+        scene.write(port);
+        await scene.apply();
+        await stage.sleep(1000);
+        return ((await scene.send('GET', 'approvals')).approvals as Body[]).map(({ status }) => status as unknown);
+      };
+      expect([await statusesAfter(2), await statusesAfter(2)]).toEqual([['pending'], ['pending']]);
+      expect(await statusesAfter(3)).toEqual(['pending', 'outdated']);
+      expect(await statusesAfter(1)).toEqual(['outdated', 'outdated']);
     });
 
     it('release no defaults under an application that is held back', async () => {

@@ -4,7 +4,7 @@ import { encodeContent, type EncodedContent, encodeLargeContent } from '../recor
 import type { CurrentRelease } from '../records/current-release.js';
 import { convertInBackground, rewriteSecrets, rewriteWorkOf } from '../records/offload.js';
 import type { DocumentEntry, ReleaseRecord } from '../records/record.js';
-import type { DocumentChangeInfo, OutsideEdit, ReleaseResult } from '../records/types.js';
+import type { DocumentChangeInfo, DocumentKeyName, OutsideEdit, ReleaseResult } from '../records/types.js';
 import { Pace } from '../values/background/pace.js';
 import type { TimeBudget } from '../values/background/run-in-background.js';
 import { checkFlag, checkOneOf, checkOptionNames } from '../values/check-value.js';
@@ -47,6 +47,7 @@ export interface Draft {
   readonly supply?: NewSupply;
   /** What the author should know. It is not stored. */
   readonly findings?: Pick<ReleaseResult, 'kept' | 'warnings'> & {
+    readonly keptSecrets?: readonly DocumentKeyName[] | undefined;
     readonly undone?: readonly OutsideEdit[];
     /** The documents of the file that differ from what is remembered of it. */
     readonly news?: readonly string[] | undefined;

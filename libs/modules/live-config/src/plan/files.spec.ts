@@ -113,6 +113,16 @@ describe('a file', () => {
     expect(await values()).toEqual({ pool: 6, n: 1, m: 1 });
   });
 
+  it('changes beneath its overlay in another document, which must sort later', async () => {
+    const overlay = (name: string): Promise<unknown> =>
+      publish('prod.yaml', '', { changes: [{ ...yaml('pool: 20'), name }] });
+    await publish('base.yaml', 'pool: 5\nn: 1');
+    await expect(overlay('eu')).rejects.toThrow('would have no effect');
+    await overlay('production');
+    await publish('base.yaml', 'pool: 6\nn: 2');
+    expect(await values()).toEqual({ pool: 20, n: 2 });
+  });
+
   it('is refused if its old name would keep a key that it deletes', async () => {
     await publish('web.yaml', 'a: 1\nb: 1\nc: 1');
     await expect(publish('new.yaml', 'a: 1\nb: 1')).rejects.toThrow('--renamed-from web.yaml');

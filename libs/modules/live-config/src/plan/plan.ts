@@ -94,16 +94,17 @@ async function planChange(change: Change, state: State, budget: TimeBudget): Pro
   ];
   // An author who also removes keys may be changing their spelling, and the search takes too long for a long list of edits.
   const isSearched = edits.length <= SEARCHES_MAX && !edits.some(({ unset }) => unset === true);
+  const own = laidOver(supplied, wanted);
   const around = {
     before,
     after: documents,
     inherited,
-    authored: laidOver(supplied, wanted),
+    authored: new Map([...(await readOverlays(source, state)), ...own]),
     edited: edited && { ...state, isEmergency: change.emergency !== undefined },
     reader: new KeyReader(state),
   };
   if (source?.isFolder === true && !force)
-    await checkOrderIsStated([...around.authored.values()], new Set(merged!.news.map(({ id }) => id)), state);
+    await checkOrderIsStated([...own.values()], new Set(merged!.news.map(({ id }) => id)), state);
   for (const [i, edit] of (force ? [] : edits).entries()) {
     const isNewKey = edited!.replaced[i]!.length === 0 && !state.declared.byName.has(edit.name);
     if (edit.unset !== true) await checkEditIsMeant(edit, isNewKey && isSearched, around);
@@ -131,6 +132,14 @@ async function planChange(change: Change, state: State, budget: TimeBudget): Pro
     documents,
     replaced: edited?.replaced ?? [],
   };
+}
+
+/** A source that was first published after this one is meant to override it, so a key that it hides may still change. */
+async function readOverlays(source: Source | undefined, state: State): Promise<Map<string, EncryptableDocument>> {
+  const all = Object.entries(state.supplies.byId);
+  const place = all.findIndex(([id]) => id === (source?.renames ?? source?.id));
+  const later = place < 0 ? [] : all.slice(place + 1);
+  return byId(await state.lookUp.intact(later.flatMap(([, { documents }]) => documents)));
 }
 
 /** An edit that repeats the present value may still rewrite its text, which is no reason for a release. */

@@ -92,7 +92,7 @@ export async function checkOrderIsStated(
         if (await differAlready(pair, name, state)) continue;
         throw new InvalidInputError(
           pair.join(' and '),
-          `set ${name} differently, and only the alphabet would let ${pair[1]!} win; to make a file a profile, move it to a folder of that name, as ${document.name}/main.yaml; to state their order, begin the names with numbers, as in 10-${weaker.document.name} and 20-${document.name}`,
+          `set ${name} differently, and only the alphabet would let ${pair[1]!} win; to make a file a profile, move it to a folder of that name, as in ${document.name}/main.${document.format}; to state their order, begin the names with numbers, as in 10-${weaker.document.name} and 20-${document.name}`,
         );
       }
     }

@@ -80,6 +80,8 @@ export interface ReleasePlan extends StagingPlan {
   readonly rollbackOf?: number | undefined;
   /** The emergencies that a rollback would undo. `warnings` describes them too. */
   readonly undoneEmergencies?: readonly OutsideEdit[] | undefined;
+  /** The secrets that a rollback would keep, because they were changed after its target. `warnings` names them too. */
+  readonly keptSecrets?: readonly DocumentKeyName[] | undefined;
   /** The keys that differ from the file, and stay as they are because the file has not changed them. */
   readonly kept?: readonly DocumentKeyName[] | undefined;
   /** The documents that have changed in the file. Publish it even if no value changes, so that Corral remembers them. */

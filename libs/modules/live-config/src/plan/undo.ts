@@ -1,6 +1,7 @@
 /** Plans the two ways back. A revert undoes the keys of one release, and a rollback returns to the documents of one. */
 import { reencodeContent } from '../records/content.js';
 import type { ReleaseRecord } from '../records/record.js';
+import type { DocumentKeyName } from '../records/types.js';
 import { budgetOf } from '../values/background/run-in-background.js';
 import { isSame } from '../values/diff/masked-diff.js';
 import type { DocumentChange } from '../values/documents.js';
@@ -108,8 +109,12 @@ export async function planRollback(rollback: Rollback, state: State): Promise<Dr
   await checkRestoredKeys(whole, base, state);
   const encrypted = await keepRestoredSecrets(whole, base, { ...state, keys: mayEncrypt ? state.keys : undefined });
   const newer = withSecrets ? undefined : await keepNewerSecrets(encrypted.draft, target, state);
-  const warnings = [...encrypted.warnings, ...(newer?.warnings ?? [])];
-  return { ...(newer?.draft ?? encrypted.draft), findings: { warnings } };
+  const warnings = [...encrypted.warnings];
+  if (newer !== undefined)
+    warnings.push(
+      `this keeps the secrets that were changed after release ${target.release}: ${listKeys(newer.kept)}; to restore them too, pass --with-secrets`,
+    );
+  return { ...(newer?.draft ?? encrypted.draft), findings: { warnings, keptSecrets: newer?.kept } };
 }
 
 /** A secret is usually replaced because the old one is revoked or has leaked, so going back for another reason must not restore it. */
@@ -117,7 +122,7 @@ async function keepNewerSecrets(
   draft: Draft,
   target: ReleaseRecord,
   state: State,
-): Promise<{ readonly draft: Draft; readonly warnings: readonly string[] } | undefined> {
+): Promise<{ readonly draft: Draft; readonly kept: readonly DocumentKeyName[] } | undefined> {
   const secrets = await findReplacedSecrets(target, state);
   const only = secrets.length === 0 ? undefined : await findOnlyChange(target, state);
   const meant = (only && (await readChange(only, state))) ?? [];
@@ -141,9 +146,7 @@ async function keepNewerSecrets(
   const used = new Set(documents.map(({ content }) => content.hash));
   return {
     draft: { ...draft, documents, contents: [...draft.contents, ...contents].filter(({ ref }) => used.has(ref.hash)) },
-    warnings: [
-      `this keeps the secrets that were changed after release ${target.release}: ${listKeys(kept)}; to restore them too, pass --with-secrets`,
-    ],
+    kept: kept.map(({ document, name }) => ({ document, name })),
   };
 }
 

@@ -17,6 +17,7 @@ export async function releaseOrPropose<T = ReleaseResult>(write: Promise<T>): Pr
 export function describeOutcome(outcome: Outcome): string {
   if (outcome === 'proposed') return 'Proposed. Another person must approve it';
   const { release, strategySkipped, warnings = [] } = outcome;
+  if (outcome.isUnchanged === true) return `Nothing has changed, so release ${release.release} stays`;
   const published = `${release.staged === true ? 'Rolling out' : 'Published'} release ${release.release}`;
   const how = strategySkipped === undefined ? published : `${published} without its strategy: ${strategySkipped}`;
   return [how, ...warnings].join('. Warning: ');

@@ -11,6 +11,7 @@ import { APPLICATION, DEFAULTS, idOf, type Scope } from '../scope.js';
 import { useSubscribers } from '../use-scopes.js';
 import classes from './history-tab.module.css';
 import { ReleaseDiff } from './release-diff.js';
+import { askToRevert } from './revert.js';
 import { askToRollBack } from './roll-back.js';
 
 const PAGE = 50;
@@ -76,13 +77,20 @@ export function HistoryTab({ scope, status: { release: current, rollout } }: His
             allowDeselect={false}
             w={200}
           />
-          {(shown.release < current || current === 0) &&
-            rollout === undefined &&
-            may('writer', { namespace: scope.namespace }) && (
-              <Button variant="default" onClick={() => askToRollBack(scope, shown.release, current)}>
-                Roll back to {shown.release} …
-              </Button>
-            )}
+          {rollout === undefined && may('writer', { namespace: scope.namespace }) && (
+            <Group gap="xs">
+              {current > 0 && shown.changes.length > 0 && shown.withdrawn === undefined && (
+                <Button variant="default" onClick={() => askToRevert(scope, shown.release)}>
+                  Revert {shown.release} …
+                </Button>
+              )}
+              {(shown.release < current || current === 0) && (
+                <Button variant="default" onClick={() => askToRollBack(scope, shown.release, current)}>
+                  Roll back to {shown.release} …
+                </Button>
+              )}
+            </Group>
+          )}
         </Group>
         <ReleaseDiff scope={scope} from={from} to={shown.release} byKey titles={titles} />
       </div>

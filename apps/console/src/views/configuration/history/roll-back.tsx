@@ -9,6 +9,7 @@ import { ProblemNotice } from '../../../common/ui/problem-notice.js';
 import { describeOutcome, releaseOrPropose } from '../approvals/release-or-propose.js';
 import { savedAuthor } from '../publish/publish-form.js';
 import { PlanSummary } from '../publish/release-plan.js';
+import { ValueChanges } from '../publish/value-changes.js';
 import { APPLICATION, type Scope } from '../scope.js';
 import { ReleaseDiff } from './release-diff.js';
 
@@ -72,9 +73,10 @@ function RollBackForm({
 }): React.JSX.Element {
   const [comment, setComment] = useState(`back to release ${release}`);
   const [isEmergency, setEmergency] = useState(false);
+  const [withSecrets, setWithSecrets] = useState<true>();
   const planned = usePosted(`${APPLICATION}/release-plan`, {
     path: scope,
-    body: { rollback: { release }, ...(isEmergency && { emergency: 'planned' }) },
+    body: { rollback: { release, withSecrets }, ...(isEmergency && { emergency: 'planned' }) },
   });
   const { isRunning, problem, run } = useAction(
     async () => {
@@ -83,15 +85,21 @@ function RollBackForm({
       // The button has said so if it undoes an emergency.
       const force = planned.data?.undoneEmergencies && true;
       if (isEmergency) {
-        const body = { reason: comment, force };
+        const body = { reason: comment, force, withSecrets };
         return releaseOrPropose(call('post', `${APPLICATION}/releases/{release}/emergency-rollback`, { path, body }));
       }
-      const body = { comment, author: savedAuthor(), ...(current > 0 && { expectedRelease: current }), force };
+      const body = {
+        comment,
+        author: savedAuthor(),
+        ...(current > 0 && { expectedRelease: current }),
+        force,
+        withSecrets,
+      };
       return releaseOrPropose(call('post', `${APPLICATION}/releases/{release}/rollback`, { path, body }));
     },
     {
       done: (outcome) =>
-        outcome === 'proposed' || outcome.release?.staged === true
+        outcome === 'proposed' || outcome.release?.staged === true || outcome.isUnchanged === true
           ? describeOutcome(outcome)
           : `The values of release ${release} are in force. To go further back, choose a release under History`,
       onDone,
@@ -114,7 +122,11 @@ function RollBackForm({
       <Text size="sm">
         This makes a new release with the documents of release {release}. The current release stays in the history.
       </Text>
-      <ReleaseDiff scope={scope} from={current} to={release} byKey />
+      {planned.data?.keptSecrets === undefined ? (
+        <ReleaseDiff scope={scope} from={current} to={release} byKey />
+      ) : (
+        <ValueChanges documents={planned.data.documents} />
+      )}
       <TextInput
         label="Reason"
         value={comment}
@@ -122,6 +134,13 @@ function RollBackForm({
         data-autofocus
       />
       {planned.data && <PlanSummary plan={planned.data} isEmergency={isEmergency} />}
+      {(withSecrets ?? planned.data?.keptSecrets) !== undefined && (
+        <Checkbox
+          label="Also restore the earlier secrets"
+          checked={withSecrets === true}
+          onChange={(event) => setWithSecrets(event.currentTarget.checked || undefined)}
+        />
+      )}
       <Checkbox
         label="Emergency: skip approval and stages, and abort a running rollout"
         checked={isEmergency}

@@ -42,7 +42,7 @@ export async function planRelease(
     ? maker.run(intentOf({ ...request, changes: changes ?? [] }, { signal }, maker))
     : rollBackTo(scope, rollback.release, how, maker, emergency === undefined ? undefined : { reason: emergency }));
   const { record: release, warnings } = planned;
-  const { kept = [], news = [], undone = [] } = planned.draft.findings ?? {};
+  const { kept = [], keptSecrets, news = [], undone = [] } = planned.draft.findings ?? {};
   const { state: _state, ...staging } = planned.staging;
   const { current } = await maker.reader.current(scope, signal);
   const context = { ...maker, scope, signal };
@@ -52,6 +52,7 @@ export async function planRelease(
     base: release.parent,
     rollbackOf: release.rollbackOf,
     ...(undone.length > 0 && { undoneEmergencies: undone }),
+    ...(keptSecrets && { keptSecrets }),
     ...(kept.length > 0 && { kept }),
     ...(news.length > 0 && { news }),
     documents: await diffOf(planned, context),

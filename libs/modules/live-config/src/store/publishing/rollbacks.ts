@@ -137,7 +137,11 @@ async function releaseAgain<Result>(
       throw new InvalidInputError('rollback', `was refused: ${describeUndone(foreign)}; to undo it, pass --force`);
     const halves = await warnOfOtherHalves(base, repeats.release, { scope, reader, signal });
     const warnings = [...(draft.findings?.warnings ?? []), ...halves, ...notes, ...undone.map(describeUndone)];
-    return { ...draft, ...(options.judgedBy && { judgedBy: options.judgedBy }), findings: { warnings, undone } };
+    return {
+      ...draft,
+      ...(options.judgedBy && { judgedBy: options.judgedBy }),
+      findings: { ...draft.findings, warnings, undone },
+    };
   };
   return maker.run({ ...options, scope, build, touches: repeats.documents.map(documentId) });
 }
