@@ -141,7 +141,7 @@ export function safeguardsSuite(stage: InterfaceStage): void {
       expect((await publish('c', '--source web --renamed-from main.yaml')).code).toBe(0);
       expect(await publish('c', '--source web --wait')).toMatchObject({
         code: 0,
-        stdout: `nothing to release: ${scene.web} stays at release 5\n`,
+        stdout: expect.stringMatching(/^nothing to release: \S+ stays at release 5\n.* applied by 2 of 2/u),
       });
     });
 

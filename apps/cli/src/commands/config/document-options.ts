@@ -173,7 +173,7 @@ export async function printRelease(
   if (wait === undefined || release === 0) return print();
   const waiting = waitingOf(options, wait);
   const inForce = isUnchanged && (await withStore(options, (store) => reportIfInForce(store, scope, release, waiting)));
-  if (inForce) return print(inForce);
+  if (inForce) return print(inForce).then(() => waiting.say(inForce.summary));
   // A program gets a single value, which normally includes the acknowledgement. A rollout is printed before the wait, because the program
   // may have to promote it.
   const printsFirst = staged || output === 'table';
