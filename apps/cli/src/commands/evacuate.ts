@@ -18,7 +18,11 @@ import { printLines, tableOf } from '../print-lines.js';
 
 const TIMEOUT_MS = 120_000;
 const TIMEOUT_MS_MAX = 86_400_000;
-const ASK_AGAIN_MS = 200;
+const ASK_AGAIN_MS_MIN = 200;
+/** Each question plans the whole fleet's stops, so a long wait asks less often. */
+const ASK_AGAIN_MS_MAX = 800;
+/** The pause between two questions is this share of the time waited, within the limits above. */
+const ASK_AGAIN_SHARE = 0.1;
 /** The last request may run this long beyond the timeout, so that the command can name what is holding up the evacuation. */
 const OVERTIME_MS = 5000;
 
@@ -97,7 +101,8 @@ async function follow(
 ): Promise<Evacuation> {
   const { clock } = hostOf(options);
   const { output, timeout: timeoutMs = TIMEOUT_MS } = options;
-  const endsAtMs = clock.nowMs() + timeoutMs;
+  const beganAtMs = clock.nowMs();
+  const endsAtMs = beganAtMs + timeoutMs;
   const signal = clock.timeout(timeoutMs + OVERTIME_MS);
   let last: Evacuation | undefined;
   do {
@@ -109,7 +114,8 @@ async function follow(
     } catch (error) {
       if (!signal.aborted && (last === undefined || !isTransient(error))) throw error;
     }
-    await clock.sleep(ASK_AGAIN_MS);
+    const pauseMs = Math.round((clock.nowMs() - beganAtMs) * ASK_AGAIN_SHARE);
+    await clock.sleep(Math.min(ASK_AGAIN_MS_MAX, Math.max(ASK_AGAIN_MS_MIN, pauseMs)));
   } while (clock.nowMs() < endsAtMs);
   if (last !== undefined) return last;
   throw new CommandFailedError(`the state of ${request.host} is unknown: got no answer in time; run the command again`);
