@@ -33,8 +33,9 @@ AsyncLocalStorage.prototype.run = function (...args) {
   return run.apply(this, args);
 };
 
-/** `.ci/run` names a file in which each spec notes its cost. */
+/** `.ci/run` names a file in which each spec notes its cost. A second file beside it has the expensive tests. */
 const COSTS_FILE = process.env['CORRAL_SPEC_COSTS'];
+const EXPENSIVE_TEST_S = 1;
 
 /** Returns the CPU time of this process and of its children that have ended. Linux counts them in hundredths of a second. */
 function cpuTimeS() {
@@ -49,6 +50,7 @@ module.exports = class CorralEnvironment extends TestEnvironment {
   #hasRun = false;
   #spec;
   #startCpuS = COSTS_FILE && cpuTimeS();
+  #testStartCpuS;
 
   constructor(config, context) {
     super(config, context);
@@ -68,9 +70,11 @@ module.exports = class CorralEnvironment extends TestEnvironment {
       this.#hasRun = true;
     } else if (event.name === 'test_start') {
       this.#logs.keepAsSetup();
+      this.#testStartCpuS = COSTS_FILE && cpuTimeS();
     } else if (event.name === 'test_done') {
       if (event.test.errors.length > 0) this.#addLogs(event.test.errors);
       this.#logs.forgetEnded();
+      if (COSTS_FILE) this.#noteCost(event.test);
     } else if (event.name === 'hook_failure' && event.hook.type === 'afterAll') {
       // The failures of all other hooks belong to a test.
       this.#addLogs(state.unhandledErrors);
@@ -86,6 +90,12 @@ module.exports = class CorralEnvironment extends TestEnvironment {
     storages.clear();
     await super.teardown();
     if (COSTS_FILE) appendFileSync(COSTS_FILE, `${(cpuTimeS() - this.#startCpuS).toFixed(1)} s ${this.#spec}\n`);
+  }
+
+  #noteCost({ name }) {
+    const costS = cpuTimeS() - this.#testStartCpuS;
+    if (costS < EXPENSIVE_TEST_S) return;
+    appendFileSync(`${COSTS_FILE}-by-test`, `${costS.toFixed(1)} s ${this.#spec}: ${name.split('\n')[0]}\n`);
   }
 
   #addLogs(errors) {
