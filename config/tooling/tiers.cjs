@@ -97,10 +97,7 @@ const suites = [
     timeoutS: 300,
     place: 'disk',
     // CI leaves out the fixtures of 0.5.0, because those of 0.6.0 have each kind of its data.
-    ciVariables: {
-      CORRAL_APPLICATIONS: 'quick',
-      CORRAL_RELEASES: '4de507f,d3729813,14f5a8b7,263d0b71,d1a46699,c9dccdce,0688b862c,479caee1d',
-    },
+    ciVariables: { CORRAL_APPLICATIONS: 'quick' },
     ci: { except: ['stored/builds'] },
   },
   {
