@@ -148,20 +148,8 @@ const releases = (store: ConfigStore, recorded: Recorder): Implementation<Releas
   ) => {
     const { signal, ...note } = noteOf(request, call);
     const staging = { ...judgingOf(request), emergency, rollout: rollout as RolloutSpec, strategy };
-    const result = await store.publish(
-      {
-        ...contentOf(request),
-        ...note,
-        ...staging,
-        ...mergeOptionsOf(request),
-        edits,
-        file,
-        promotedFrom,
-        revert,
-        source,
-      },
-      { wait, signal },
-    );
+    const origin = { ...mergeOptionsOf(request), edits, file, promotedFrom, revert, source };
+    const result = await store.publish({ ...contentOf(request), ...note, ...staging, ...origin }, { wait, signal });
     if (emergency === undefined || result.isUnchanged === true) return result;
     return recorded(scopeOf(request), call, `forced release ${result.release.release} in an emergency`, result);
   },

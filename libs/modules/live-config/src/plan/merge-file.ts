@@ -69,7 +69,7 @@ export async function mergeFile(
   if (!reapply) checkIsSameSource(source, all, last, state);
   if (!reapply && !force) for (const each of all) checkIsNoRename(source, each, state);
   for (const each of reapply ? [] : all) await completeAncestorOf060(each, last, state);
-  const { repeated, ...memory } = await findRepeated(source, last, all, news.length > 0 || reapply, reapply, state);
+  const { repeated, ...memory } = await findRepeated(source, last, all, { hasNews: news.length > 0, reapply }, state);
   const repeatedKeys = repeated.flatMap(({ keys }) => keys);
   for (const id of new Set(repeatedKeys.map(({ document }) => document)))
     if (all.every((each) => each.id !== id)) all.push(await readVersions(id, undefined, source, last, state));
@@ -183,12 +183,11 @@ async function findRepeated(
   source: Source,
   last: Supply | undefined,
   all: readonly Versions[],
-  hasNews: boolean,
-  reapply: boolean,
+  { hasNews, reapply }: Readonly<Record<'hasNews' | 'reapply', boolean>>,
   state: State,
 ): Promise<Pick<Supply, 'asOf' | 'undone'> & { readonly repeated: readonly UndoneChange[] }> {
   if (last === undefined) return { repeated: [], asOf: state.base.release };
-  if (!hasNews) return { repeated: [], asOf: last.asOf, undone: last.undone };
+  if (!hasNews && !reapply) return { repeated: [], asOf: last.asOf, undone: last.undone };
   const { asOf, releases } = await findUndoneReleases(source.id, last, state.lookUp.lineage(state.base.release));
   if (reapply) return { repeated: [], asOf };
   const undone: UndoneChange[] = [];

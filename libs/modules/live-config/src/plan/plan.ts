@@ -124,9 +124,8 @@ async function planChange(change: Change, state: State, budget: TimeBudget): Pro
       );
     warnings.push(...copies.map((copy) => `${copy}, so change that secret there too`));
   }
-  let draft = await withSchemas(applyChanges(base, changes), change.schemas ?? {}, budget);
-  if (merged !== undefined) draft = withSupplyOf(source!, merged, draft, change, supply);
-  if (revert !== undefined) draft = { ...draft, revertOf: revert };
+  const bound = await withSchemas(applyChanges(base, changes), change.schemas ?? {}, budget);
+  const draft = merged ? withSupplyOf(source, merged, bound, change, supply) : { ...bound, revertOf: revert };
   return {
     draft: { ...draft, findings: { warnings, kept: merged?.kept, news: merged?.news.map(({ id }) => id) } },
     documents,

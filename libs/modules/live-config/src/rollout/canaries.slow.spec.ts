@@ -158,9 +158,11 @@ it('the history marks withdrawn releases, on every page', async () => {
   await stage.run(store.promote(SCOPE));
   await stage.publish(store, 'a: 4');
   await stage.run(store.rollback(SCOPE, 3));
-  await roll();
+  const rollOther = () =>
+    stage.publish(store, 'a: 5', { rollout: { stages: [{ select: { percent: 1 }, soakMs: 0 }] } });
+  await rollOther();
   await stage.run(store.abort(SCOPE, 'second'));
-  await roll();
+  await rollOther();
   const reasons = async (options = {}) =>
     (await stage.run(store.history(SCOPE, options))).map(({ withdrawn }) => withdrawn ?? '');
   expect(await reasons()).toEqual(['', 'aborted: second', '', 'rolled back by release 5', '', 'aborted: first', '']);

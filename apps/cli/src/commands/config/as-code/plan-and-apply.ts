@@ -39,6 +39,11 @@ const ofFolder = (parent: Command, name: string, summary: string) =>
     .addOption(keyFileOption());
 
 export function definePlanAndApply(parent: Command): void {
+  definePlan(parent);
+  defineApply(parent);
+}
+
+function definePlan(parent: Command): void {
   ofFolder(parent, 'plan', 'show what applying a folder would change')
     .description(
       'Validate a folder, and show the changed values, the affected instances and edits made elsewhere. Nothing is written.',
@@ -70,6 +75,9 @@ export function definePlanAndApply(parent: Command): void {
       if (hasErrors(plan)) throw new Exit();
       if (plan.scopes.some(hasChanges)) throw new Exit(ExitCode.hasChanges);
     });
+}
+
+function defineApply(parent: Command): void {
   releasing(ofFolder(parent, 'apply', 'release a folder'))
     .description(
       'Validate the whole folder, then release what has changed in it, with one release for each application. After an interruption, run the same command again.',

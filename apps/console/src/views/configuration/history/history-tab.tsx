@@ -78,23 +78,37 @@ export function HistoryTab({ scope, status: { release: current, rollout } }: His
             w={200}
           />
           {rollout === undefined && may('writer', { namespace: scope.namespace }) && (
-            <Group gap="xs">
-              {current > 0 && shown.changes.length > 0 && shown.withdrawn === undefined && (
-                <Button variant="default" onClick={() => askToRevert(scope, shown.release)}>
-                  Revert {shown.release} …
-                </Button>
-              )}
-              {(shown.release < current || current === 0) && (
-                <Button variant="default" onClick={() => askToRollBack(scope, shown.release, current)}>
-                  Roll back to {shown.release} …
-                </Button>
-              )}
-            </Group>
+            <WaysBack scope={scope} shown={shown} current={current} />
           )}
         </Group>
         <ReleaseDiff scope={scope} from={from} to={shown.release} byKey titles={titles} />
       </div>
     </SimpleGrid>
+  );
+}
+
+function WaysBack({
+  scope,
+  shown: { changes, release, withdrawn },
+  current,
+}: {
+  readonly scope: Scope;
+  readonly shown: ReleaseInfo;
+  readonly current: number;
+}): React.JSX.Element {
+  return (
+    <Group gap="xs">
+      {current > 0 && changes.length > 0 && withdrawn === undefined && (
+        <Button variant="default" onClick={() => askToRevert(scope, release)}>
+          Revert {release} …
+        </Button>
+      )}
+      {(release < current || current === 0) && (
+        <Button variant="default" onClick={() => askToRollBack(scope, release, current)}>
+          Roll back to {release} …
+        </Button>
+      )}
+    </Group>
   );
 }
 

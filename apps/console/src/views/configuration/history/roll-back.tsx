@@ -6,7 +6,7 @@ import { useAction } from '../../../common/api/use-action.js';
 import { usePosted } from '../../../common/api/use-answer.js';
 import { Form, openForm } from '../../../common/ui/form.js';
 import { ProblemNotice } from '../../../common/ui/problem-notice.js';
-import { describeOutcome, releaseOrPropose } from '../approvals/release-or-propose.js';
+import { describeOutcome, type Outcome, releaseOrPropose } from '../approvals/release-or-propose.js';
 import { savedAuthor } from '../publish/publish-form.js';
 import { PlanSummary } from '../publish/release-plan.js';
 import { ValueChanges } from '../publish/value-changes.js';
@@ -60,17 +60,39 @@ async function checkIsShown(scope: Scope, shown: number): Promise<void> {
   throw new Problem(409, 'conflict', detail);
 }
 
+interface Target {
+  readonly scope: Scope;
+  readonly release: number;
+  readonly current: number;
+}
+
+interface Choices {
+  readonly comment: string;
+  readonly isEmergency: boolean;
+  readonly force: true | undefined;
+  readonly withSecrets: true | undefined;
+}
+
+async function rollBack(
+  { current, release, scope }: Target,
+  { comment, isEmergency, ...flags }: Choices,
+): Promise<Outcome> {
+  const path = { ...scope, release };
+  if (isEmergency) {
+    await checkIsShown(scope, current);
+    const body = { reason: comment, ...flags };
+    return releaseOrPropose(call('post', `${APPLICATION}/releases/{release}/emergency-rollback`, { path, body }));
+  }
+  const body = { comment, author: savedAuthor(), ...(current > 0 && { expectedRelease: current }), ...flags };
+  return releaseOrPropose(call('post', `${APPLICATION}/releases/{release}/rollback`, { path, body }));
+}
+
 function RollBackForm({
   scope,
   release,
   current,
   onDone,
-}: {
-  readonly scope: Scope;
-  readonly release: number;
-  readonly current: number;
-  readonly onDone: () => void;
-}): React.JSX.Element {
+}: Target & { readonly onDone: () => void }): React.JSX.Element {
   const [comment, setComment] = useState(`back to release ${release}`);
   const [isEmergency, setEmergency] = useState(false);
   const [withSecrets, setWithSecrets] = useState<true>();
@@ -79,23 +101,10 @@ function RollBackForm({
     body: { rollback: { release, withSecrets }, ...(isEmergency && { emergency: 'planned' }) },
   });
   const { isRunning, problem, run } = useAction(
-    async () => {
-      if (isEmergency) await checkIsShown(scope, current);
-      const path = { ...scope, release };
+    () => {
       // The button has said so if it undoes an emergency.
       const force = planned.data?.undoneEmergencies && true;
-      if (isEmergency) {
-        const body = { reason: comment, force, withSecrets };
-        return releaseOrPropose(call('post', `${APPLICATION}/releases/{release}/emergency-rollback`, { path, body }));
-      }
-      const body = {
-        comment,
-        author: savedAuthor(),
-        ...(current > 0 && { expectedRelease: current }),
-        force,
-        withSecrets,
-      };
-      return releaseOrPropose(call('post', `${APPLICATION}/releases/{release}/rollback`, { path, body }));
+      return rollBack({ scope, release, current }, { comment, isEmergency, force, withSecrets });
     },
     {
       done: (outcome) =>

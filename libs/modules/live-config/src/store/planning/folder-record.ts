@@ -71,7 +71,7 @@ export class FolderRecord {
     const hasDefaults = this.#defaults?.desired !== undefined;
     if (this.#own.length > 0 || this.request.force === true) return;
     // Under 0.7.0, a folder with only the defaults may have been applied beside those of the applications.
-    if (!this.#hasApplications && hasDefaults && this.#defaults!.supply.isNamed !== true) return;
+    if (!this.#hasApplications && hasDefaults && this.#defaults.supply.isNamed !== true) return;
     if (this.#absent.length > 0)
       throw this.#doubt(`has none of the applications of its last runs (${this.#absentNames})`);
     if (this.#defaults !== undefined && !hasDefaults) throw this.#doubt('has none of the files of its last run');
