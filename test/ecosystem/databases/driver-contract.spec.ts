@@ -48,10 +48,10 @@ async function createServer(database: Database, write: Write, id: string): Promi
   };
 }
 
-const COMMON: Capability[] = ['replication', 'confirmation', 'adoption', 'repair'];
+const COMMON: Capability[] = ['replication', 'confirmation', 'adoption', 'repair', 'restart'];
 
 for (const [database, write, capabilities] of [
-  [postgres, writeToPostgres, [...COMMON, 'quorumCommit', 'restart']],
+  [postgres, writeToPostgres, [...COMMON, 'quorumCommit']],
   [redis, writeToRedis, COMMON],
 ] as const) {
   describeWith(`the driver ${database.name}`, [database.whyMissing], () => {
