@@ -81,12 +81,30 @@ async function reportUntilUp({ activity, registration, signal, timers }: Activit
     if (isNews && (!isQuiet || idleCount >= idleCountMin)) {
       const drain: InstanceDrain = { ...(minMs !== undefined && { minMs }), ...found };
       reportAge = 0;
-      reported = await registration.update({ drain }, { signal }).then(
+      reported = await publish(registration, drain, signal).then(
         () => drain,
         () => undefined,
       );
     }
     if (isUp && reported !== undefined) return;
+  }
+}
+
+/**
+ * A platform of 0.7.0 refuses a report with `hasOnlyConnections`, and reads that fact from the text instead. Without any report, its
+ * evacuation would wait for ever.
+ */
+async function publish(
+  registration: ActivitySource['registration'],
+  drain: InstanceDrain,
+  signal: AbortSignal,
+): Promise<void> {
+  const { hasOnlyConnections, ...olderFields } = drain;
+  try {
+    await registration.update({ drain }, { signal });
+  } catch (error) {
+    if (hasOnlyConnections === undefined || signal.aborted) throw error;
+    await registration.update({ drain: olderFields }, { signal });
   }
 }
 
