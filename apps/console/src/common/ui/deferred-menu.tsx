@@ -31,8 +31,9 @@ function OpenedMenu({ button, children, ...props }: DeferredMenuProps): React.JS
     ref.current?.focus();
     setIsOpen(true);
   }, []);
+  // A card that loads late can push the button out of the window, and Mantine would then hide the open menu.
   return (
-    <Menu opened={isOpen} onChange={setIsOpen} returnFocus {...props}>
+    <Menu opened={isOpen} onChange={setIsOpen} hideDetached={false} returnFocus {...props}>
       <Menu.Target>{cloneElement(button, { ref })}</Menu.Target>
       <Menu.Dropdown>{children}</Menu.Dropdown>
     </Menu>
