@@ -9,6 +9,9 @@ const rootDir = path.resolve(__dirname, '../..');
 /** These files decide how every spec is compiled and run. */
 const SHARED = /^(package-lock\.json|jest\.config\.js|config\/tooling\/(jest-|compile-once))/;
 
+/** The contracts test these packages through the platform, without importing them. */
+const PARTS_OF_PLATFORM = ['consul', 'identity', 'importers', 'mesh', 'presence', 'server-kit', 'serving', 'xds'];
+
 const packageOf = (file) => Object.keys(layers).find((name) => file.startsWith(`${layers[name].home}/`));
 
 /** Returns the packages, and all that import one of them, directly or not. */
@@ -36,17 +39,27 @@ function importsOf(spec) {
   return { files, packages };
 }
 
-/** Returns a function that says whether the changed files call for a spec. */
+/** Whether the changes include a spec that starts processes, or a file of its suite that it loads. */
+function isEdited(spec, changedFiles) {
+  const folder = spec.split('/').slice(0, 3).join('/');
+  const { files } = importsOf(spec);
+  return changedFiles.some((file) => file.startsWith(`${folder}/`) && files.has(file));
+}
+
+/** Returns a function that says whether the changed files call for a spec of the virtual tier. */
 function affectedBy(changedFiles) {
   if (changedFiles.some((file) => SHARED.test(file))) return () => true;
   const changedPackages = changedFiles.filter((file) => !file.endsWith('.md')).flatMap((file) => packageOf(file) ?? []);
   const affectedPackages = withImporters(changedPackages);
+  const namedPackages = changedPackages.flatMap((name) =>
+    PARTS_OF_PLATFORM.includes(name) ? [name, 'platform'] : name,
+  );
   return (spec) => {
     if (!spec.startsWith('test/')) return affectedPackages.has(packageOf(spec));
     // Most specs of `test/` load the platform, which imports every package. So only their own imports count.
     const { files, packages } = importsOf(spec);
-    return changedFiles.some((file) => files.has(file)) || changedPackages.some((name) => packages.has(name));
+    return changedFiles.some((file) => files.has(file)) || namedPackages.some((name) => packages.has(name));
   };
 }
 
-module.exports = { affectedBy };
+module.exports = { affectedBy, isEdited };

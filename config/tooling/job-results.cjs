@@ -8,13 +8,10 @@ const path = require('node:path');
 
 class JobResults {
   #file;
-  #commit;
   #jobs;
 
-  /** Without a commit, as in a tree with uncommitted changes, no result is kept or used. */
-  constructor(file, commit) {
+  constructor(file) {
     this.#file = file;
-    this.#commit = commit;
     this.#jobs = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
   }
 
@@ -22,14 +19,15 @@ class JobResults {
     return this.#jobs[name]?.durationS ?? 0;
   }
 
-  /** Returns `passed` or `FAILED` if the job has run on this commit. A failure is kept too, so that continuing is no retry. */
-  resultOf(name) {
-    const { commit, result } = this.#jobs[name] ?? {};
-    return commit !== undefined && commit === this.#commit ? result : undefined;
+  /** Returns `passed` or `FAILED` if the job has run on this subject. A failure is kept too, so that continuing is no retry. */
+  resultOf(name, subject) {
+    const job = this.#jobs[name];
+    return subject !== undefined && job?.subject === subject ? job.result : undefined;
   }
 
-  record(name, { cpuS, durationS, result }) {
-    const verdict = this.#commit === undefined ? {} : { commit: this.#commit, result };
+  /** The subject names what the job has tested. Without one, as in a tree with uncommitted changes, only the cost is kept. */
+  record(name, { cpuS, durationS, result, subject }) {
+    const verdict = subject === undefined ? {} : { subject, result };
     this.#jobs[name] = { ...this.#jobs[name], cpuS, durationS, ...verdict };
     mkdirSync(path.dirname(this.#file), { recursive: true });
     // A run may be interrupted at any moment, and must find a whole file when it continues.

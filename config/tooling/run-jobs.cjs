@@ -18,12 +18,15 @@ const stepsFile = path.join(process.env['logs'] ?? '', 'steps');
 /** The processes of a new job need some seconds before their load shows. */
 const SAMPLE_MS = 5000;
 
-const git = (...args) => execFileSync('git', args, { cwd: rootDir, encoding: 'utf8' }).trim();
-
-/** Only a full run continues, and only if a commit names exactly what it tests. */
-function commitToContinue() {
-  const isFullRun = process.env['CORRAL_SELECTION'] === 'all';
-  return isFullRun && git('status', '--porcelain') === '' ? git('rev-parse', 'HEAD') : undefined;
+/**
+ * Names what is being tested, for the results that a later run may continue from. Only a full run has such a name, and only while the tree
+ * is the commit that `.ci/run` has built, because the caller may edit files or pull during the hours that it takes.
+ */
+function subjectOfRun() {
+  const { CORRAL_SELECTION: selection, tested_commit: commit, variables_sum: variables } = process.env;
+  if (selection !== 'all' || !commit) return undefined;
+  const commitOfTree = execFileSync('bash', ['-c', 'commit_of_tree'], { cwd: rootDir, encoding: 'utf8' }).trim();
+  return commitOfTree === commit ? `${commit} ${variables}` : undefined;
 }
 
 const idleMs = () => cpus().reduce((sum, { times }) => sum + times.idle, 0);
@@ -37,6 +40,7 @@ async function measureIdleCores() {
 
 function run({ name, place, specs, suite }, results) {
   const args = specs === undefined ? [] : ['--runTestsByPath', ...specs];
+  const subjectAtStart = subjectOfRun();
   const child = spawn('bash', ['-c', 'run_job "$@"', 'bash', name, suite, place, ...args], { stdio: 'inherit' });
   return new Promise((resolve, reject) => {
     child.once('error', reject);
@@ -46,7 +50,8 @@ function run({ name, place, specs, suite }, results) {
         .find((each) => each.includes(` s  ${name}, `));
       if (line === undefined) return reject(new Error(`${name} was interrupted before it had a result`));
       const [, result, durationS, cpuS] = /^(\w+) +(\d+) s .* (\d+) s of CPU$/.exec(line);
-      results.record(name, { result, durationS: Number(durationS), cpuS: Number(cpuS) });
+      const subject = subjectOfRun() === subjectAtStart ? subjectAtStart : undefined;
+      results.record(name, { subject, result, durationS: Number(durationS), cpuS: Number(cpuS) });
       resolve();
     });
   });
@@ -54,10 +59,11 @@ function run({ name, place, specs, suite }, results) {
 
 async function main() {
   const { positionals, values } = parseArgs({ allowPositionals: true, options: { again: { type: 'boolean' } } });
-  const results = new JobResults(path.join(rootDir, '.ci/state/jobs.json'), commitToContinue());
+  const results = new JobResults(path.join(rootDir, '.ci/state/jobs.json'));
+  const subject = subjectOfRun();
   const waiting = [];
   for (const job of jobsOf(positionals, (name) => results.durationS(name))) {
-    const earlier = values.again ? undefined : results.resultOf(job.name);
+    const earlier = values.again ? undefined : results.resultOf(job.name, subject);
     if (earlier === undefined) waiting.push(job);
     else appendFileSync(stepsFile, `${earlier}    - s  ${job.name}, at an earlier run of this commit\n`);
   }

@@ -8,7 +8,7 @@
 const { execFileSync } = require('node:child_process');
 const { existsSync, readFileSync } = require('node:fs');
 const path = require('node:path');
-const { affectedBy } = require('./changed-specs.cjs');
+const { affectedBy, isEdited } = require('./changed-specs.cjs');
 const { ALL, NONE, SLOW, suites } = require('./tiers.cjs');
 
 const rootDir = path.resolve(__dirname, '../..');
@@ -71,8 +71,8 @@ function commandOf(suite) {
 function specsToRun(suite) {
   if (selection() === 'all' || ALWAYS.includes(suite.name)) return ownSpecs(suite);
   if (selection() === 'ci') return selectedSpecs(suite);
-  if (suite.tier !== 'virtual') return [];
   const changedFiles = readFileSync(process.env['CORRAL_CHANGED_FILES'], 'utf8').split('\0');
+  if (suite.tier !== 'virtual') return selectedSpecs(suite).filter((spec) => isEdited(spec, changedFiles));
   return ownSpecs(suite).filter(affectedBy(changedFiles));
 }
 

@@ -12,16 +12,17 @@ interface Job {
 
 interface Results {
   durationS: (name: string) => number;
-  resultOf: (name: string) => string | undefined;
+  resultOf: (name: string, subject: string | undefined) => string | undefined;
   record: (name: string, outcome: object) => void;
 }
 
 const require = createRequire(import.meta.url);
-const { affectedBy } = require('../../../config/tooling/changed-specs.cjs') as {
+const { affectedBy, isEdited } = require('../../../config/tooling/changed-specs.cjs') as {
   affectedBy: (files: string[]) => (spec: string) => boolean;
+  isEdited: (spec: string, files: string[]) => boolean;
 };
 const { JobResults } = require('../../../config/tooling/job-results.cjs') as {
-  JobResults: new (file: string, commit: string | undefined) => Results;
+  JobResults: new (file: string) => Results;
 };
 const { nextJob } = require('../../../config/tooling/tier-plan.cjs') as {
   nextJob: (waiting: Job[], running: Job[], machine: object) => Job | undefined;
@@ -36,11 +37,20 @@ describe('a run for changes', () => {
 
   it.each([
     ['libs/modules/live-config/src/index.ts', [OWN, IMPORTER, CONTRACT]],
+    ['libs/modules/presence/src/index.ts', [OWN, IMPORTER, OTHER, CONTRACT]],
     ['test/virtual/contract/support/two-platforms.ts', [CONTRACT]],
     ['package-lock.json', [OWN, IMPORTER, OTHER, CONTRACT]],
     ['libs/modules/live-config/README.md', []],
   ])('follows the imports of %s', (file, expected) => {
     expect(chosenFor(file)).toEqual(expected);
+  });
+
+  it.each([
+    ['test/ecosystem/manual/console/console.spec.ts', true],
+    ['test/ecosystem/manual/console/services.suite.ts', true],
+    ['test/harness/until.ts', false],
+  ])('takes a spec with processes only for a file of its own, given %s', (file, expected) => {
+    expect(isEdited('test/ecosystem/manual/console/console.spec.ts', [file])).toBe(expected);
   });
 });
 
@@ -67,17 +77,17 @@ describe('the next job', () => {
 
 describe('the results of a full run', () => {
   const directory = mkdtempSync(join(tmpdir(), 'corral-jobs-'));
-  const on = (commit: string | undefined) => new JobResults(join(directory, 'state/jobs.json'), commit);
+  const open = () => new JobResults(join(directory, 'state/jobs.json'));
   afterAll(() => rmSync(directory, { recursive: true }));
 
   it('hold for their commit only, failures too, while the costs stay', () => {
-    on('a').record('e2e/tls', { result: 'FAILED', durationS: 7, cpuS: 3 });
-    on(undefined).record('e2e/tls', { result: 'passed', durationS: 8, cpuS: 3 });
-    expect(['a', 'b', undefined].map((commit) => on(commit).resultOf('e2e/tls'))).toEqual([
+    open().record('e2e/tls', { subject: 'a', result: 'FAILED', durationS: 7, cpuS: 3 });
+    open().record('e2e/tls', { result: 'passed', durationS: 8, cpuS: 3 });
+    expect(['a', 'b', undefined].map((commit) => open().resultOf('e2e/tls', commit))).toEqual([
       'FAILED',
       undefined,
       undefined,
     ]);
-    expect(on('b').durationS('e2e/tls')).toBe(8);
+    expect(open().durationS('e2e/tls')).toBe(8);
   });
 });
