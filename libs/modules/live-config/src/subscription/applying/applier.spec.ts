@@ -96,4 +96,14 @@ describe('the option apply', () => {
       [1, 2, 1],
     ]);
   });
+
+  it('lets the next candidate be rejected too', async () => {
+    const { subscription } = await instance();
+    for (const [index, state] of ['fragile', 'brittle'].entries()) {
+      await release(state, STAGED);
+      await stage.runFor(1000, subscription.rejectCandidate(state));
+      expect(await report()).toEqual([1, 2 + index, state]);
+      await stage.run(store.abort(SCOPE, state));
+    }
+  });
 });
