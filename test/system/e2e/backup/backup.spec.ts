@@ -103,6 +103,13 @@ describe('a backup of a running ensemble', () => {
     expect([code, output]).toEqual([1, expect.stringContaining(`${file} is damaged at byte 8192: `)]);
   });
 
+  it('is checked without a temporary directory, which a container with a read-only root lacks', async () => {
+    const args = ['backup', join(directory, 'kept'), '--keep', '7d', '--auth-file', authFile, '--server', server];
+    const program = new RunningProgram('apps/cli/bin/corral.js', args, { TMPDIR: '/dev/null' });
+    await program.ended();
+    expect([program.exitCode, program.output]).toEqual([0, expect.stringMatching(/\.backup: .*; checked/)]);
+  });
+
   it('needs a client that may read everything', async () => {
     const { code, output } = await run(['backup', join(directory, 'stolen')]);
     expect([code, output]).toEqual([1, expect.stringContaining('has znodes that this client may not read')]);
