@@ -6,7 +6,7 @@
 import { counterOf, EPOCH_MAX, epochOf, type Zxid, zxidOf } from './zxid.js';
 
 /** The clock supplies an epoch every 15 minutes from 2026 on, which lasts until 2082. */
-const CLOCK_START_MS = Date.UTC(2026, 0, 1);
+const CLOCK_START_MS = 1_767_225_600_000;
 const MS_PER_EPOCH = 15 * 60_000;
 /** No server commits a million transactions a second. */
 const TRANSACTIONS_PER_MS_MAX = 1000;

@@ -168,11 +168,8 @@ async function takeTurn<T>(
   let term: Term | undefined;
   const stops = [
     onAbort(stopping, () => {
-      if (replica?.isLettingGo === true) return turn.abort();
-      const shutDown = (): void => endTurn({ cause: 'shutdown' });
-      const catchingUp = replica?.awaitSuccessor(turn.signal);
-      if (catchingUp === undefined) shutDown();
-      else void catchingUp.then(shutDown);
+      if (replica?.isLettingGo === true) turn.abort();
+      else afterCatchUp(replica, turn.signal, () => endTurn({ cause: 'shutdown' }));
     }),
     decisions.watch((step) => {
       void term?.repair();
@@ -218,6 +215,13 @@ async function takeTurn<T>(
     znode.update({ isStopping: false, isHandingOver: undefined });
   }
   return end;
+}
+
+/** Calls `shutDown` at once, unless a database has to wait for its standbys first. */
+function afterCatchUp(replica: ManagedDatabase | undefined, signal: AbortSignal, shutDown: () => void): void {
+  const catchingUp = replica?.awaitSuccessor(signal);
+  if (catchingUp === undefined) shutDown();
+  else void catchingUp.then(shutDown);
 }
 
 /** The database is demoted after the action in a planned handover, and at once when the grant is lost. */

@@ -317,6 +317,21 @@ export function replicatedSuccessor(
     return `waiting for ${lastActive?.id ?? 'the last active'} to adopt the primary that was left running`;
   if (awaited.length > 0) return `waiting for the position of ${awaited.map(({ id }) => id).join(', ')}`;
 
+  const [best] = rankSuccessors(eligible, group, record, request);
+  if (best !== undefined) return whyFormerIsAwaited(best, group, record) ?? best;
+  const reasons = candidates.map((each) => `${each.id}: ${each.problem ?? whyUnsafe(each, group, record) ?? ''}`);
+  return `no candidate can be promoted safely; ${reasons.join('; ')}`;
+}
+
+/** Orders the eligible candidates by their data, and breaks ties. */
+function rankSuccessors(
+  eligible: readonly CandidateReport[],
+  group: GroupState,
+  record: GroupRecord,
+  request: SwitchRequest | undefined,
+): CandidateReport[] {
+  const { handover, lastActive } = record;
+  const named = request?.to ?? handover?.to;
   // An active that has stepped down loses a tie, and one that has crashed wins it, as in a group without positions.
   const isFormer = ({ id }: Candidate): boolean => id === lastActive?.id;
   const hasLeft = handover !== undefined || request !== undefined;
@@ -328,7 +343,7 @@ export function replicatedSuccessor(
     heldPositionOf(each.replication) === undefined &&
     (each.replication?.isComplete === true || each.replication?.reload !== undefined) &&
     whyUnsafe(each, group, record) === undefined;
-  const [best] = eligible.sort(
+  return eligible.toSorted(
     (a, b) =>
       first((each) => each.replication !== undefined, a, b) ||
       first(isBackWithMost, a, b) ||
@@ -343,9 +358,6 @@ export function replicatedSuccessor(
       first(isFormer, a, b) ||
       (a.id < b.id ? -1 : 1),
   );
-  if (best !== undefined) return whyFormerIsAwaited(best, group, record) ?? best;
-  const reasons = candidates.map((each) => `${each.id}: ${each.problem ?? whyUnsafe(each, group, record) ?? ''}`);
-  return `no candidate can be promoted safely; ${reasons.join('; ')}`;
 }
 
 /** A crashed primary is often back within seconds. That wait is better than a successor that is known to lack writes. */
