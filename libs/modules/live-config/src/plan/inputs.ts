@@ -32,6 +32,8 @@ export interface Rollback {
   readonly target: ReleaseRecord;
   readonly withSchemas?: boolean | undefined;
   readonly withSecrets?: boolean | undefined;
+  /** Set if the release that follows the target is known to have done the harm. */
+  readonly blamesNext?: boolean | undefined;
   /** Whether restored values are encrypted if their keys have become secret since. */
   readonly mayEncrypt: boolean;
 }

@@ -6,6 +6,7 @@ import type { ConfigStore } from '../store/config-store.js';
 import { CALLER } from '../store/policy/identity.js';
 import { KeyRing } from '../values/encryption/key-ring.js';
 import type { ApprovalRequiredError } from '../values/errors.js';
+import { CONTROLLER } from './supplies.js';
 
 let store: ConfigStore;
 beforeEach(() => {
@@ -113,6 +114,16 @@ describe.each([false, true])('a rollback past a new secret (encrypted as a whole
     for (const release of [2, 1]) await stage.run(store.rollback(SCOPE, release));
     expect(await values()).toEqual({ pw: 'revoked', n: 1 });
   });
+});
+
+it('lets the controller restore the secrets of the release that it has found to be bad, and keep later ones', async () => {
+  await stage.publish(store, 'pw: "{encrypt}working"\ntoken: "{encrypt}leaked"\nn: 1');
+  await set('pw', 'mistyped');
+  await set('n', '2');
+  await set('token', 'fresh');
+  await set('pw', 'mistyped again');
+  await stage.run(store.emergencyRollback(SCOPE, 1, 'going back has helped', { author: CONTROLLER, force: true }));
+  expect(await values()).toEqual({ pw: 'working', token: 'fresh', n: 1 });
 });
 
 it('rolls back the other keys of the document that has the new secret', async () => {

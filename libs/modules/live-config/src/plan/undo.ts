@@ -108,7 +108,7 @@ export async function planRollback(rollback: Rollback, state: State): Promise<Dr
   };
   await checkRestoredKeys(whole, base, state);
   const encrypted = await keepRestoredSecrets(whole, base, { ...state, keys: mayEncrypt ? state.keys : undefined });
-  const newer = withSecrets ? undefined : await keepNewerSecrets(encrypted.draft, target, state);
+  const newer = withSecrets ? undefined : await keepNewerSecrets(encrypted.draft, rollback, state);
   const warnings = [...encrypted.warnings];
   if (newer !== undefined)
     warnings.push(
@@ -120,14 +120,18 @@ export async function planRollback(rollback: Rollback, state: State): Promise<Dr
 /** A secret is usually replaced because the old one is revoked or has leaked, so going back for another reason must not restore it. */
 async function keepNewerSecrets(
   draft: Draft,
-  target: ReleaseRecord,
+  rollback: Rollback,
   state: State,
 ): Promise<{ readonly draft: Draft; readonly kept: readonly DocumentKeyName[] } | undefined> {
+  const { blamesNext = false, target } = rollback;
   const secrets = await findReplacedSecrets(target, state);
-  const only = secrets.length === 0 ? undefined : await findOnlyChange(target, state);
-  const meant = (only && (await readChange(only, state))) ?? [];
+  const undone = secrets.length === 0 ? [] : await findUndoneChanges(target, state);
+  // The secrets of the change that the rollback is meant for go back, because they may be the harm.
+  const cause = blamesNext || undone.length === 1 ? undone.at(-1) : undefined;
+  const meant = (cause && (await readChange(cause, state))) ?? [];
   const kept = secrets.filter(
-    ({ after, name }) => !meant.some((key) => key.name === name && isSameValue(key.after?.value, after!.value)),
+    ({ after, name }) =>
+      !meant.some((key) => key.name === name && (blamesNext || isSameValue(key.after?.value, after!.value))),
   );
   if (kept.length === 0) return undefined;
   const changes: PreparedChange[] = [];
@@ -181,16 +185,15 @@ const isCiphertext = (leaf: ConfigValue): boolean => typeof leaf === 'string' &&
 const hasLeaf = (value: ConfigValue, test: (leaf: ConfigValue) => boolean): boolean =>
   [...leavesOf(value)].some(([, leaf]) => test(leaf));
 
-/** Returns the change that a rollback undoes, if it undoes only one. */
-async function findOnlyChange(target: ReleaseRecord, { base, lookUp }: State): Promise<ReleaseRecord | undefined> {
-  let only: ReleaseRecord | undefined;
+/** Returns the changes that a rollback undoes, newest first. */
+async function findUndoneChanges(target: ReleaseRecord, { base, lookUp }: State): Promise<ReleaseRecord[]> {
+  const changes: ReleaseRecord[] = [];
   for await (const { record, undoneBy } of lookUp.lineage(base.release)) {
     if (record.release <= target.release) break;
     // A release that only takes back others after the target is no change of its own.
     const takesBack = (record.rollbackOf ?? -1) >= target.release || (record.revertOf ?? 0) > target.release;
     if (undoneBy !== undefined || takesBack || record.changes.length === 0) continue;
-    if (only !== undefined) return undefined;
-    only = record;
+    changes.push(record);
   }
-  return only;
+  return changes;
 }

@@ -124,6 +124,8 @@ async function releaseAgain<Result>(
     target: repeats,
     withSchemas,
     withSecrets,
+    // The controller tries the earlier releases newest first, and goes back to the first that helps.
+    blamesNext: isEmergency === true && options.author === CONTROLLER,
     mayEncrypt: maker.keys !== undefined && (await mayEncrypt()),
   };
   const build: DraftBuilder = async (base) => {
