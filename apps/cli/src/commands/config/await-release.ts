@@ -73,6 +73,16 @@ export async function reportIfInForce(
   return isReached(present, waiting) ? report : undefined;
 }
 
+/**
+ * A command that changes nothing is run again to learn whether its values are in force. Returns why they are not, if a value of an earlier
+ * release still waits for a restart.
+ */
+export async function pendingRestartOf(store: ConfigApi, scope: string): Promise<string | undefined> {
+  const { subscribers } = await store.subscribers(checkScope(scope));
+  const names = subscribers.filter(({ restartPending }) => restartPending === true).map(({ instanceId }) => instanceId);
+  return names.length === 0 ? undefined : `${scope} is not in force until a restart of ${names.join(', ')}`;
+}
+
 const INTERVAL_MS = 2000;
 /** CI systems end a job that prints nothing for long. */
 const REPEAT_MS = 30_000;

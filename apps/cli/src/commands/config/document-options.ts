@@ -11,13 +11,13 @@ import type {
   RolloutSpec,
 } from '@corral/live-config';
 import { checkStrategy } from '@corral/live-config/internal';
-import { Exit } from '../../command.js';
+import { CommandFailedError, Exit } from '../../command.js';
 import { durationMs, listed } from '../../command-line/parsers.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { driftLines, groupLine, printable, releasePlanLines, skippedInWords } from './as-code/plan-lines.js';
-import { awaitRelease, reportIfInForce, waitingOf } from './await-release.js';
+import { awaitRelease, pendingRestartOf, reportIfInForce, waitingOf } from './await-release.js';
 import { readSpec } from './read-spec.js';
 import { type StoreOptions, withStore } from './with-store.js';
 
@@ -173,7 +173,13 @@ export async function printRelease(
   if (wait === undefined || release === 0) return print();
   const waiting = waitingOf(options, wait);
   const inForce = isUnchanged && (await withStore(options, (store) => reportIfInForce(store, scope, release, waiting)));
-  if (inForce) return print(inForce).then(() => waiting.say(inForce.summary));
+  if (inForce) {
+    const pending = await withStore(options, (store) => pendingRestartOf(store, scope));
+    await print(pending === undefined ? inForce : { ...inForce, reached: false });
+    await waiting.say(inForce.summary);
+    if (pending !== undefined) throw new CommandFailedError(printable(pending));
+    return;
+  }
   // A program gets a single value, which normally includes the acknowledgement. A rollout is printed before the wait, because the program
   // may have to promote it.
   const printsFirst = staged || output === 'table';

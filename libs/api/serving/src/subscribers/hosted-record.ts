@@ -116,7 +116,11 @@ export function acknowledged(known: Ack, said: Acknowledgement): AckData {
     restartPending: said.restartPending,
     unconfirmed: runs === known ? known.unconfirmed : said.unconfirmed === true || undefined,
     failed: error === undefined ? undefined : { release, defaultsRelease, ...cutRejection({ ...said, error }) },
-    details: known.details && { ...toDetails(said), ...(isStarting && { isServing: false }) },
+    details: known.details && {
+      ...toDetails(said),
+      ...(error === undefined && { waitingKeys: said.waitingKeys }),
+      ...(isStarting && { isServing: false }),
+    },
     hosting: known.hosting && withSetbacks(known.hosting, known, runs),
   };
 }

@@ -19,6 +19,8 @@ export interface AckDetails extends Evidence {
   readonly isDeferring?: boolean | undefined;
   /** ACLs prevent the subscriber from recording its ending. */
   readonly isUntraced?: boolean | undefined;
+  /** The keys that `restartPending` is about. */
+  readonly waitingKeys?: readonly string[] | undefined;
 }
 
 /** What a platform records about a subscriber that it hosts. */
@@ -68,13 +70,16 @@ export type AckData = Omit<Ack, 'instanceId' | 'profiles'>;
 /** Shortens an error to what an acknowledgement holds. */
 export const cutError = (error: string): string => error.slice(0, ERROR_LENGTH_MAX);
 
+/** Leaves out the names that an acknowledgement cannot hold. */
+export const cutKeys = (names: readonly string[]): string[] =>
+  names.filter((name) => name.length <= WAITING_KEYS.lengthMax && /^\P{Cc}+$/u.test(name)).slice(0, WAITING_KEYS.max);
+
 /** Returns the fields of a rejection, shortened to what an acknowledgement holds. */
 export function cutRejection({ error, keyMissing, needsRestart, waitingKeys }: RejectionReason): RejectionReason {
-  const fits = (name: string): boolean => name.length <= WAITING_KEYS.lengthMax && /^\P{Cc}+$/u.test(name);
   return {
     error: cutError(error),
     ...(needsRestart === true && { needsRestart }),
-    ...(waitingKeys !== undefined && { waitingKeys: waitingKeys.filter(fits).slice(0, WAITING_KEYS.max) }),
+    ...(waitingKeys !== undefined && { waitingKeys: cutKeys(waitingKeys) }),
     ...(keyMissing === true && { keyMissing }),
   };
 }

@@ -60,6 +60,8 @@ export interface Remarks extends Evidence {
   readonly unconfirmed?: boolean | undefined;
   /** Whether a value of the running release, or of an earlier one, waits for a restart. */
   readonly restartPending?: boolean | undefined;
+  /** The keys of those values. A rejection names its own instead. */
+  readonly waitingKeys?: readonly string[] | undefined;
   /** Whether the process is out of service while it restarts for a staged release. */
   readonly restarting?: boolean | undefined;
 }
@@ -136,7 +138,8 @@ export const SUBSCRIBER_REPORT_FIELDS: ReportFields<SubscriberReport> = {
   waitingKeys: {
     kind: 'texts',
     ...WAITING_KEYS,
-    description: 'With needsRestart: the keys, sections or variables whose new values a restart would apply',
+    description:
+      'With needsRestart or restartPending: the keys, sections or variables whose new values a restart would apply',
   },
   keyMissing: { kind: 'flag', description: 'With error: the process lacks the key that has encrypted a value' },
   unconfirmed: {

@@ -9,6 +9,10 @@ export const restartReason = (waitingKeys: readonly string[]): RejectionReason =
   waitingKeys,
 });
 
+/** The answer to a repeated command, from a process in which an earlier change still waits. One of 0.7.0 does not name the keys. */
+export const pendingReason = (keys: readonly string[] = []): RejectionReason =>
+  keys.length > 0 ? restartReason(keys) : { error: 'needs a restart to apply an earlier change', needsRestart: true };
+
 /** The report of a release that changes variables which the process has got from its environment. A restart alone would not apply them. */
 export const hiddenReason = (names: readonly string[]): RejectionReason => ({
   error: `needs a restart without ${names.join(', ')} in its environment, which wins over the release`,
@@ -28,6 +32,8 @@ export interface Reservations {
   readonly restartReason?: RejectionReason | undefined;
   /** Whether any value waits for a restart, also one of an earlier release. Nothing shows yet that the process can start on it. */
   readonly isRestartPending?: boolean | undefined;
+  /** The keys of all those values. */
+  readonly pendingKeys?: readonly string[] | undefined;
   /** Whether the program may not use some value. */
   readonly isUnconfirmed?: boolean | undefined;
 }

@@ -5,6 +5,7 @@
  *     phase:    waiting -> running -> [applying -> running ->] notifying -> running
  *     verdict:  open -> settled | invalid -> open
  */
+import { cutKeys } from '../records/ack.js';
 import { isSame, NO_RELEASE, type ReleaseNumbers, type Remarks } from '../records/acknowledgement.js';
 import type { Reservations } from '../records/needs-restart.js';
 import type { SubscriptionFailure } from '../records/types.js';
@@ -187,7 +188,7 @@ export interface ProgramFacts {
 export function deriveStatus(
   state: SubscriptionState<unknown>,
   program: ProgramFacts,
-  { isRestartPending, isUnconfirmed, restartReason }: Reservations,
+  { isRestartPending, isUnconfirmed, pendingKeys, restartReason }: Reservations,
   counts: Remarks['counts'],
 ): SubscriberStatus {
   const { health, phase, refused } = state;
@@ -197,9 +198,10 @@ export function deriveStatus(
   const retracted = isSameIfGiven(running, refused) ? refused : undefined;
   const doubts = [phase.inForce?.isUnconfirmed, program.isAlwaysUnconfirmed, isRestartPending, isUnconfirmed];
   const { countProblem, countsRequests, declaration, validates } = program;
+  const failure = state.failure ?? (restartReason && { ...numbers!, ...restartReason });
   return {
     running,
-    failure: state.failure ?? (restartReason && { ...numbers!, ...restartReason }),
+    failure,
     retracted,
     replaced,
     isStarting: health === 'starting' && replaced === undefined,
@@ -214,6 +216,7 @@ export function deriveStatus(
       abilities: { countsRequests: countsRequests && countProblem === undefined, countProblem, validates, declaration },
       putOff: program.putOff,
       restartPending: isRestartPending === true || undefined,
+      ...(pendingKeys && (failure ?? retracted) === undefined && { waitingKeys: cutKeys(pendingKeys) }),
       restarting: phase.name === 'applying' ? phase.isCanaryRestart : undefined,
     },
   };

@@ -24,6 +24,8 @@ export interface PendingRestartParts {
 interface Split {
   readonly view: ConfigSnapshot;
   readonly waiting: readonly TreeChange[];
+  /** The names under which the process reports what waits. */
+  readonly pendingKeys?: readonly string[] | undefined;
   readonly restartReason: RejectionReason | undefined;
 }
 
@@ -90,8 +92,8 @@ export class PendingRestart {
   }
 
   #reservationsOf(release: ConfigSnapshot): Reservations {
-    const { restartReason: reason, waiting } = this.#splits.get(release)!;
-    return { restartReason: reason, isRestartPending: waiting.length > 0 };
+    const { pendingKeys, restartReason: reason, waiting } = this.#splits.get(release)!;
+    return { restartReason: reason, isRestartPending: waiting.length > 0, pendingKeys };
   }
 
   /** A release that changes nothing comes from a command that was run again, which must get the same answer. */
@@ -133,8 +135,9 @@ export class PendingRestart {
       isWhole ||
       isRetry ||
       waiting.some((change) => last?.waiting.some((known) => isDeepStrictEqual(known, change)) !== true);
-    const reason = restartReason([...new Set([...variables.map(nameOf), ...paths])].sort());
-    return { view, waiting, restartReason: isNew ? reason : isRepeated ? last?.restartReason : undefined };
+    const pendingKeys = [...new Set([...variables.map(nameOf), ...paths])].sort();
+    const known = isRepeated ? last?.restartReason : undefined;
+    return { view, waiting, pendingKeys, restartReason: isNew ? restartReason(pendingKeys) : known };
   }
 
   /** Without a supervisor, every start loads the stable variables, so a rollout would wait for the restart in vain. */

@@ -2,7 +2,7 @@ import { type ConfigApi, isProblem } from '@corral/api';
 import type { MergeOptions, NamespacePlan, PlanRequest, ReleaseRequest, ScopePlan } from '@corral/live-config';
 import { checkScope, describeScope, hasChanges, mergeOptionsOf } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../../command.js';
-import { awaitRelease, reportIfInForce, type Say, type Waiting } from '../await-release.js';
+import { awaitRelease, pendingRestartOf, reportIfInForce, type Say, type Waiting } from '../await-release.js';
 import type { rolloutOf } from '../document-options.js';
 import { isRejection, type StoreOptions, targetFlagOf } from '../with-store.js';
 import { type Release, releasesOf } from './checked-plan.js';
@@ -113,7 +113,13 @@ async function awaitUnchanged(store: ConfigApi, scopes: readonly string[], optio
   const failures: Applied[] = [];
   for (const scope of scopes) {
     const { release } = await store.status(checkScope(scope));
-    if (release === 0 || (await reportIfInForce(store, scope, release, options))) continue;
+    if (release === 0) continue;
+    if (await reportIfInForce(store, scope, release, options)) {
+      // A folder has the applications of many teams, so a restart that one of them has put off does not fail the run.
+      const pending = await pendingRestartOf(store, scope);
+      if (pending !== undefined) await options.say(pending);
+      continue;
+    }
     const { error } = await awaitRelease(store, scope, release, options);
     if (error !== undefined) failures.push({ scope, outcome: 'failed', release, error });
   }

@@ -133,6 +133,7 @@ export class Publisher {
     } = unchanged ? { ...unchanged.findings, staging: AT_ONCE } : prepared.findings();
     const { groups, strategySkipped } = staging;
     if (unchanged === undefined && record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
+    const question = wait && { ...wait, isRepetition: unchanged !== undefined };
     return {
       release: describeRecord(record),
       ...(unchanged && { isUnchanged: true }),
@@ -140,7 +141,7 @@ export class Publisher {
       ...(groups && { groups }),
       ...(kept.length > 0 && { kept }),
       ...(warnings.length > 0 && { warnings }),
-      ...(wait && { acknowledgement: await this.#in.subscribers.waitFor(scope, record.release, wait, signal) }),
+      ...(question && { acknowledgement: await this.#in.subscribers.waitFor(scope, record.release, question, signal) }),
     };
   }
 

@@ -1,4 +1,6 @@
 import type { Ack } from '../../records/ack.js';
+import { NO_RELEASE } from '../../records/acknowledgement.js';
+import { pendingReason } from '../../records/needs-restart.js';
 import type { AcknowledgementReport, RejectingSubscriber, SubscriberInfo } from '../../records/types.js';
 import { deliveredInWords, listed } from '../../rollout/rollout-evidence.js';
 import { unreadInWords } from '../../values/keys/declared-keys.js';
@@ -112,6 +114,21 @@ function describeLagging(lagging: string[], drained: string[], lastServing: stri
     );
   if (silent.length > 0) parts.push(`no answer from ${listed(silent)}`);
   return parts;
+}
+
+/**
+ * A command that changes nothing is run again to learn whether its values are in force. They are not while any of them waits for a
+ * restart, even if that came with an earlier release, so such a subscriber is reported as if the release had brought the value.
+ */
+export function asAnswerToRepetition(subscriber: Ack, scope: Scope, release: number): Ack {
+  const { defaultsRelease, details, failed, restartPending } = subscriber;
+  if (restartPending !== true || failed !== undefined || releaseOf(scope, subscriber) !== release) return subscriber;
+  const keys = Array.isArray(details?.waitingKeys) ? details.waitingKeys : [];
+  return {
+    ...subscriber,
+    ...NO_RELEASE,
+    failed: { release: subscriber.release, defaultsRelease, ...pendingReason(keys) },
+  };
 }
 
 /** Returns the report of a withdrawn release. It counts no subscriber, because none is meant to run that release. */

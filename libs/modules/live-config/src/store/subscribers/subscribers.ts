@@ -22,7 +22,14 @@ import { readAcks } from '../../znodes/read-acks.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import { type Withdrawals, withdrawalsSince } from '../../znodes/withdrawals.js';
 import { planContextOf } from '../planning/stored-scope.js';
-import { NAMES_MAX, releaseOf, reportOf, withdrawnReport, withUnreadKeys } from './acknowledgement.js';
+import {
+  asAnswerToRepetition,
+  NAMES_MAX,
+  releaseOf,
+  reportOf,
+  withdrawnReport,
+  withUnreadKeys,
+} from './acknowledgement.js';
 import { ReportMasker } from './report-masker.js';
 
 /** The pause between two polls of a wait is short, because most subscribers answer within a few tenths of a second. */
@@ -34,6 +41,8 @@ interface Question {
   readonly release: number;
   readonly share: number;
   readonly confirmed?: boolean | undefined;
+  /** Set if the request that waits has changed nothing. */
+  readonly isRepetition?: boolean | undefined;
 }
 
 /**
@@ -140,7 +149,7 @@ export class Subscribers {
   async waitFor(
     scope: Scope,
     release: number,
-    { timeoutMs, ...wait }: CheckedWait,
+    { timeoutMs, ...wait }: CheckedWait & Pick<Question, 'isRepetition'>,
     signal?: AbortSignal,
   ): Promise<AcknowledgementReport> {
     const deadlineMs = this.#clock.nowMs() + timeoutMs;
@@ -206,7 +215,10 @@ export class Subscribers {
     const { release: first, scope } = question;
     const { current } = await this.#reader.current(scope, signal);
     const withdrawals = await withdrawalsSince(this.#reader, { scope, current, first }, signal);
-    const report = reportAt(current, withdrawals, question, subscribers);
+    // A canary that waits for its restart is still on its way.
+    const isRepetition = question.isRepetition === true && current.rollout?.state.release !== first;
+    const answers = isRepetition ? subscribers.map((one) => asAnswerToRepetition(one, scope, first)) : subscribers;
+    const report = reportAt(current, withdrawals, question, answers);
     return withdrawals.has(first) ? report : withLosses(report, lost, question);
   }
 

@@ -197,6 +197,7 @@ export class EnsembleSource implements ReleaseSource<Releases> {
       registeredAs: registeredAs === identity.instanceId ? undefined : registeredAs,
       isStarting: isStarting || undefined,
       isDeferring: isDeferring || undefined,
+      waitingKeys: remarks.waitingKeys,
       ...toDetails({ ...remarks, soaked: this.#soaks!.soaked, preflight: this.#preflight }),
     };
     const { restartPending, unconfirmed } = remarks;
