@@ -22,7 +22,7 @@ const ASK_AGAIN_MS_MIN = 200;
 /** Each question plans the whole fleet's stops, so a long wait asks less often. */
 const ASK_AGAIN_MS_MAX = 800;
 /** The pause between two questions is this share of the time waited, within the limits above. */
-const ASK_AGAIN_SHARE = 0.1;
+const ASK_AGAIN_SHARE = 0.01;
 /** The last request may run this long beyond the timeout, so that the command can name what is holding up the evacuation. */
 const OVERTIME_MS = 5000;
 
