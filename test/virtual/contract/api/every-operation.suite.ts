@@ -10,7 +10,7 @@ const cart = { namespace, application: 'cart' };
 const main = (content: string) => [{ name: 'main', format: 'yaml', content }];
 
 describe.each(WAYS)('every operation, %s', (way) => {
-  const stage = new ApiStage();
+  let stage: ApiStage;
   const called = new Set<string>();
   let senders: Record<'team' | 'colleague', Send>;
 
@@ -33,7 +33,7 @@ describe.each(WAYS)('every operation, %s', (way) => {
       .map(({ by, text }) => `${by}: ${text}`);
 
   beforeAll(async () => {
-    await stage.start();
+    stage = await new ApiStage().start();
     senders = { team: stage.sender(way), colleague: stage.sender(way, 'colleague') };
   });
   afterAll(() => stage.stop());

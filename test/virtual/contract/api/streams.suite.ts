@@ -9,7 +9,7 @@ import { STREAM_WAYS, type Streams, streamsOf } from './stream-ways.js';
 const LONG_MS = 65_000;
 
 describe.each(STREAM_WAYS)('streams and leases, %s', (way) => {
-  const stage = new ApiStage();
+  let stage: ApiStage;
   let streams: Streams;
 
   const other = () => stage.http(stage.platforms[1]!.url, 'team');
@@ -18,7 +18,10 @@ describe.each(STREAM_WAYS)('streams and leases, %s', (way) => {
     return (await other().get(`/v1/${path}`)).body;
   };
 
-  beforeAll(async () => void (streams = streamsOf(await stage.start(), way)));
+  beforeAll(async () => {
+    stage = await new ApiStage().start();
+    streams = streamsOf(stage, way);
+  });
   afterAll(async () => {
     await streams.close();
     await stage.stop();
