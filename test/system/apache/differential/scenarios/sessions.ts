@@ -21,11 +21,11 @@ const handshakes: Scenario = {
     await stage.session('zxid-negative', { lastZxidSeen: -1n });
     await stage.session('zxid-seen', { lastZxidSeen: stage.naming.startZxid });
     await stage.session('zxid-ahead', { lastZxidSeen: stage.naming.startZxid + 100_000n });
-    await stage.session('zxid-epoch-ahead', { lastZxidSeen: 1n << 40n });
+    await stage.session('zxid-epoch-ahead', { lastZxidSeen: 1n << 52n });
     await stage.session('zxid-max', { lastZxidSeen: 0x7fffffffffffffffn });
     await stage.session('unknown-id', { sessionId: 0x1234n });
     await stage.session('unknown-id-old-client', { sessionId: 0x1234n, readOnly: 'absent' });
-    await stage.session('unknown-id-zxid-ahead', { sessionId: 0x1234n, lastZxidSeen: 1n << 40n });
+    await stage.session('unknown-id-zxid-ahead', { sessionId: 0x1234n, lastZxidSeen: 1n << 52n });
     await stage.session('id-minus-1', { sessionId: -1n });
   },
 };
@@ -108,7 +108,7 @@ const moving: Scenario = {
       lastZxidSeen: zxid,
     });
     await again.exists('/move/e');
-    await stage.session('same-zxid-ahead', { sessionId: a.id, password: a.password, lastZxidSeen: 1n << 40n });
+    await stage.session('same-zxid-ahead', { sessionId: a.id, password: a.password, lastZxidSeen: 1n << 52n });
     await again.exists('/move/e');
     await again.closeSession();
     await stage.look('after the close');

@@ -278,7 +278,7 @@ const reconnect: Scenario = {
     await a.setWatches('of nothing', zxid, {});
     await a.setWatches('from zxid 0', 0n, { data: ['/sw/same', '/sw/acl'], child: ['/sw/same', '/sw/quiet'] });
     await a.setWatches('from zxid -1', -1n, { data: ['/sw/acl'] });
-    await a.setWatches('from the future', 0x7fffffffffffn, {
+    await a.setWatches('from the future', 1n << 52n, {
       data: ['/sw/same', '/sw/none'],
       exist: ['/sw/same', '/sw/none'],
       child: ['/sw/same', '/sw/none'],
