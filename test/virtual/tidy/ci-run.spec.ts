@@ -36,11 +36,15 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
+function environment(variables: Record<string, string>): NodeJS.ProcessEnv {
+  return { PATH: `${repository}/bin:${process.env['PATH']}`, TMPDIR: directory, ...variables };
+}
+
 /** Returns the exit code, and whether the suite has run. */
 function run(args: string, variables: Record<string, string> = {}): [number | null, boolean] {
   const ran = join(repository, '.git/ran');
   rmSync(ran, { force: true });
-  const env = { PATH: `${repository}/bin:${process.env['PATH']}`, TMPDIR: directory, ...variables };
+  const env = environment(variables);
   return [spawnSync('.ci/run', args.split(' '), { cwd: repository, env }).status, existsSync(ran)];
 }
 
@@ -71,6 +75,12 @@ describeWith('.ci/run', [needsLinux], () => {
     expect(readFileSync(lastPassed, 'utf8')).toBe(first);
     expect(run('--changed')[0]).toBe(0);
     expect(readFileSync(lastPassed, 'utf8')).toBe(shell('git rev-parse HEAD').toString());
+  });
+
+  it('ends at Ctrl-C during the build', () => {
+    // A terminal signals the script's process group, of which the build is no member.
+    const env = environment({ ON_BUILD: 'kill -INT -$run_pid; exec sleep 3' });
+    expect(spawnSync('setsid', ['.ci/run', 'fuzz'], { cwd: repository, env }).signal).toBe('SIGINT');
   });
 
   it('does not pass if it could not store a failure', () => {
