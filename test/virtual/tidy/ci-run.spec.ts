@@ -65,13 +65,14 @@ describeWith('.ci/run', [needsLinux], () => {
     expect(run('--all fuzz')).toEqual([0, true]);
   });
 
-  it("does not take a commit for good after comparing it with one of the caller's choice", () => {
+  it("does not take a commit for good after comparing it with one of the caller's choice, or after a narrowed run", () => {
     const lastPassed = join(repository, '.ci/state/last-passed');
     const first = shell('git rev-parse HEAD').toString();
     shell(COMMIT);
     mkdirSync(dirname(lastPassed));
     writeFileSync(lastPassed, first);
     expect(run('--changed=HEAD')[0]).toBe(0);
+    expect(run('--changed', { CORRAL_FLEET_SEEDS: '1' })[0]).toBe(0);
     expect(readFileSync(lastPassed, 'utf8')).toBe(first);
     expect(run('--changed')[0]).toBe(0);
     expect(readFileSync(lastPassed, 'utf8')).toBe(shell('git rev-parse HEAD').toString());
