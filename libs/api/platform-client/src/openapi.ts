@@ -2464,6 +2464,7 @@ export interface components {
     readonly ReleaseResult: {
       readonly release: components['schemas']['Release'];
       readonly isUnchanged?: true;
+      readonly failedRelease?: number;
       readonly acknowledgement?: components['schemas']['AcknowledgementReport'];
       readonly strategySkipped?: string;
       readonly groups?: readonly {
@@ -2649,6 +2650,7 @@ export interface components {
       readonly instances: readonly string[];
       readonly drift?: readonly { readonly document: string; readonly name: string }[];
       readonly news?: readonly string[];
+      readonly failedRelease?: number;
       readonly held?: string;
       readonly rollingOut?: number;
       readonly errors: readonly string[];

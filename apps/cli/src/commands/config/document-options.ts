@@ -172,7 +172,11 @@ export async function printRelease(
   if (output === 'table') for (const group of result.groups ?? []) console.error(printable(groupLine(group)));
   if (wait === undefined || release === 0) return print();
   const waiting = waitingOf(options, wait);
-  const inForce = isUnchanged && (await withStore(options, (store) => reportIfInForce(store, scope, release, waiting)));
+  const { failedRelease } = result;
+  const inForce =
+    isUnchanged &&
+    failedRelease === undefined &&
+    (await withStore(options, (store) => reportIfInForce(store, scope, release, waiting)));
   if (inForce) {
     const pending = await withStore(options, (store) => pendingRestartOf(store, scope));
     await print(pending === undefined ? inForce : { ...inForce, reached: false });
@@ -186,7 +190,7 @@ export async function printRelease(
   if (printsFirst) await print();
   let outcome: WaitOutcome | undefined;
   try {
-    outcome = await withStore(options, (store) => awaitRelease(store, scope, release, waiting));
+    outcome = await withStore(options, (store) => awaitRelease(store, scope, failedRelease ?? release, waiting));
   } finally {
     if (!printsFirst) await print(outcome?.acknowledgement);
   }

@@ -46,7 +46,7 @@ export interface Draft {
   /** What must be remembered of the source that the draft comes from. */
   readonly supply?: NewSupply;
   /** What the author should know. It is not stored. */
-  readonly findings?: Pick<ReleaseResult, 'kept' | 'warnings'> & {
+  readonly findings?: Pick<ReleaseResult, 'failedRelease' | 'kept' | 'warnings'> & {
     readonly keptSecrets?: readonly DocumentKeyName[] | undefined;
     readonly undone?: readonly OutsideEdit[];
     /** The documents of the file that differ from what is remembered of it. */

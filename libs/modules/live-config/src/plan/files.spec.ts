@@ -141,6 +141,28 @@ describe('a file', () => {
   });
 
   it.each([
+    ['/ci/common/app.yaml', '/ci/web/app.yaml', 'a: 1\nb: 1\nown: 1'],
+    ['/ci/base/app.yaml', '/ci/prod/app.yaml', 'a: 2'],
+    ['/one/config/app.yaml', '/other/config/app.yaml', 'a: 1\nown: 1'],
+    ['-', '-', 'a: 1\nown: 1'],
+  ])('from %s loses no key to a namesake from %s, until that claims the name', async (first, second, content) => {
+    await publish(first, 'a: 1\nb: 1\nc: 1');
+    await expect(publish(second, content)).rejects.toThrow(/would lose .*c in main.*--source/u);
+    expect(await values()).toEqual({ a: 1, b: 1, c: 1 });
+    await publish(second === '-' ? 'stdin' : 'app.yaml', content);
+    expect(await values()).not.toHaveProperty('c');
+  });
+
+  it('follows a move that changes it, the revert of that move, and a rewrite in place', async () => {
+    await publish('/ci/old/app.yaml', 'a: 1\nb: 1');
+    await publish('/ci/new/app.yaml', 'a: 2\nb: 1\nbad: 1');
+    await publish('/ci/old/app.yaml', 'a: 1\nb: 1');
+    expect(await values()).toEqual({ a: 1, b: 1 });
+    await publish('/ci/old/app.yaml', 'a: 1\nc: 1');
+    expect(await values()).toEqual({ a: 1, c: 1 });
+  });
+
+  it.each([
     ['a random folder', (run: number): string => `/build/${run}/app.yaml`],
     ['mktemp', (run: number): string => `/tmp/tmp.GxZWmcv5F${run}.yaml`],
     ['standard input', (): string => '-'],
@@ -251,6 +273,29 @@ describe('a file', () => {
       expect(await values()).toEqual({ host: 'new', port: 3, n: 5 });
     },
   );
+
+  it.each([
+    ['corral', 2],
+    ['ann', undefined],
+  ])('that is repeated after a rollback by %s reports the failed release %s', async (author, failedRelease) => {
+    await publish('web.yaml', 'a: 1\nn: 1');
+    await publish('web.yaml', 'a: 2\nn: 1');
+    await stage.run(store.emergencyRollback(SCOPE, 1, 'crashes', { author }));
+    const repeat = async (content: string): Promise<unknown[]> => {
+      const changes = [yaml(content)];
+      const result = await stage.run(store.publish({ scope: SCOPE, changes, file: 'web.yaml' }, { wait: {} }));
+      return [result.failedRelease, result.acknowledgement?.reached];
+    };
+    expect(await repeat('a: 2\nn: 1')).toEqual([failedRelease, failedRelease === undefined]);
+    for (let run = 0; run < 2; run += 1) expect(await repeat('a: 2\nn: 2')).toEqual([undefined, true]);
+  });
+
+  it('of a folder that is repeated after an automatic rollback reports that release', async () => {
+    await apply({ main: 'a: 1' });
+    await apply({ main: 'a: 2' });
+    await stage.run(store.emergencyRollback(SCOPE, 1, 'crashes', { author: 'corral' }));
+    expect((await apply({ main: 'a: 2' }))?.failedRelease).toBe(2);
+  });
 
   it('makes no release without a change, and leaves a rollout alone', async () => {
     await publish('web.yaml', 'a: 1');
@@ -434,6 +479,15 @@ describe('on data of 0.7.0', () => {
       '--document',
     );
     expect(await values()).toEqual({ a: 1, login: true, host: 'prod' });
+  });
+
+  it('a folder learns that its deleted defaults stay, if they may be those of another', async () => {
+    await applyScopes({ cart: 'a: 1' });
+    await applyScopes({ cart: 'a: 1', _defaults: 'mail: smtp' });
+    await as070({}, {}, { namespace: 'shop' });
+    expect((await apply({ main: 'a: 1' }))?.warnings).toEqual([
+      expect.stringContaining('corral config delete shop main'),
+    ]);
   });
 
   it('the folders of two teams go on, and only the one that had the defaults deletes them', async () => {

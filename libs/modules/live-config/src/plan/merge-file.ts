@@ -29,7 +29,7 @@ import {
 } from './merge-keys.js';
 import { haveSameValues, withKeys } from './restore-keys.js';
 import { unlessUnreadable } from './secret-holders.js';
-import { checkIsNoRename, checkIsSameSource } from './source-doubts.js';
+import { checkIsNoNamesake, checkIsNoRename, checkIsSameSource } from './source-doubts.js';
 import { describeSource, type Source } from './sources.js';
 import { sourcesInForce } from './supplies.js';
 import { findUndoneReleases, readUndoneChange, repeatedChanges, type UndoneChange } from './undone-changes.js';
@@ -67,6 +67,7 @@ export async function mergeFile(
   for (const each of all)
     if (source.renames !== undefined || !(await isRemembered(each, last, state))) news.push(each.change!);
   if (!reapply) checkIsSameSource(source, all, last, state);
+  if (!reapply) checkIsNoNamesake(source, all, last);
   if (!reapply && !force) for (const each of all) checkIsNoRename(source, each, state);
   for (const each of reapply ? [] : all) await completeAncestorOf060(each, last, state);
   const { repeated, ...memory } = await findRepeated(source, last, all, { hasNews: news.length > 0, reapply }, state);

@@ -33,6 +33,7 @@ import { unlessUnreadable } from './secret-holders.js';
 import { checkOrderIsStated } from './source-doubts.js';
 import { comesFromSource, identifySource, type Source, supplyOf } from './sources.js';
 import { planRollback, resolveRevert } from './undo.js';
+import { findFailedRelease } from './undone-changes.js';
 
 export interface Plan {
   readonly draft: Draft;
@@ -127,10 +128,28 @@ async function planChange(change: Change, state: State, budget: TimeBudget): Pro
   const bound = await withSchemas(applyChanges(base, changes), change.schemas ?? {}, budget);
   const draft = merged ? withSupplyOf(source, merged, bound, change, supply) : { ...bound, revertOf: revert };
   return {
-    draft: { ...draft, findings: { warnings, kept: merged?.kept, news: merged?.news.map(({ id }) => id) } },
+    draft: { ...draft, findings: merged ? await findingsOf(source, merged, supply, warnings, state) : { warnings } },
     documents,
     replaced: edited?.replaced ?? [],
   };
+}
+
+async function findingsOf(
+  { id }: Source,
+  { changes, kept, news }: MergedFile,
+  last: Supply | undefined,
+  warnings: readonly string[],
+  state: State,
+): Promise<Draft['findings']> {
+  const isRepetition = last !== undefined && changes.length + news.length === 0;
+  const failedRelease = isRepetition ? await findFailedRelease(id, last, kept, state) : undefined;
+  const notes =
+    failedRelease === undefined
+      ? []
+      : [
+          `nothing has changed since release ${failedRelease}, which failed and was taken back; correct it, or try again with --reapply`,
+        ];
+  return { warnings: [...warnings, ...notes], kept, failedRelease, news: news.map((each) => each.id) };
 }
 
 /** A source that was first published after this one is meant to override it, so a key that it hides may still change. */
@@ -203,7 +222,7 @@ async function checkWritten(
 
 /** Adds what must be remembered of the source. */
 function withSupplyOf(
-  { id: file, renames }: Source,
+  { id: file, path, renames }: Source,
   { asOf, news, undone }: MergedFile,
   draft: Draft,
   change: Change,
@@ -223,6 +242,7 @@ function withSupplyOf(
     formerIds: last?.formerIds,
     asOf,
     undone,
+    path,
     isNamed: last === undefined ? true : last.isNamed,
   };
   const contents = new Map(

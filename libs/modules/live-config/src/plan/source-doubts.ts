@@ -1,5 +1,6 @@
 /** A name can be wrong: two files may share it, and one file may have got a new one. These guesses only refuse, and never decide a result. */
 import type { Supply } from '../records/record.js';
+import type { DocumentKeyName } from '../records/types.js';
 import { overridesDocument } from '../values/effective.js';
 import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
 import { InvalidInputError } from '../values/errors.js';
@@ -8,7 +9,7 @@ import { listKeys } from './conflicts.js';
 import type { State } from './inputs.js';
 import { entryIn, reveal, type Side, sideOf } from './key-reader.js';
 import { isSameValue, type PlacedKeys, WHOLE_DOCUMENT } from './merge-keys.js';
-import { describeSource, nameOfSource, type Source } from './sources.js';
+import { describeSource, directoryOf, isPlainName, lastPathOf, nameOfSource, type Source } from './sources.js';
 import { TRAFFIC_APPLICATION } from './traffic/traffic-documents.js';
 
 /** The keys of one document in a merge. */
@@ -36,6 +37,36 @@ export function checkIsSameSource(
   throw new InvalidInputError(
     describeScope(scope),
     `would lose every key of the source ${nameOfSource(source.id)}, so this may be the wrong one; if it is another source, name it with --source, and if it is right, pass --reapply`,
+  );
+}
+
+/**
+ * Two files of one name may share some keys, as `common/app.yaml` and `web/app.yaml` do, and each would then delete the rest of the other.
+ * One sign of that is ordinary for a single file too, so it takes two. A file that comes from the same path as before, or that was given
+ * its name, may delete what it likes. @throws InvalidInputError
+ */
+export function checkIsNoNamesake(source: Source, all: readonly Versions[], last: Supply | undefined): void {
+  const { path, renames } = source;
+  if (last === undefined || path === undefined || renames !== undefined || isPlainName(path)) return;
+  const earlier = lastPathOf(source, last);
+  if (path === earlier && path !== '-') return;
+  const onlyIn = (one: 'file' | 'supplied', other: 'file' | 'supplied'): DocumentKeyName[] =>
+    all.flatMap((each) =>
+      [...each[one].keys.keys()]
+        .filter((name) => !each[other].keys.has(name))
+        .map((name) => ({ document: each.id, name })),
+    );
+  const dropped = onlyIn('supplied', 'file');
+  if (dropped.length === 0) return;
+  const hasOwnKeys = onlyIn('file', 'supplied').length > 0;
+  const dropsHalf = dropped.length * 2 >= all.reduce((sum, { supplied }) => sum + supplied.keys.size, 0);
+  const [from, to] = [directoryOf(earlier), directoryOf(path)];
+  const hasMoved = from !== undefined && to !== undefined && from !== to;
+  if ([hasMoved, hasOwnKeys, dropsHalf].filter(Boolean).length < 2) return;
+  const name = nameOfSource(source.id);
+  throw new InvalidInputError(
+    `source ${name}`,
+    `would lose ${listKeys(dropped)}, and last came from ${earlier === '-' ? 'standard input too' : earlier}, so this may be another file; if it is, give it a name of its own with --source, and if it is the same, pass --source ${name}`,
   );
 }
 

@@ -24,6 +24,8 @@ const NAMELESS = /^-(?::\/[\da-f]{8})?$|(?:^|[:/])tmp\.[A-Za-z\d]{10}(?:\.\w+)?$
 export interface Source {
   readonly id: string;
   readonly isFolder: boolean;
+  /** The path of a file as it was given, or its name if it was given one. */
+  readonly path?: string | undefined;
   /** The id of the source that this one takes over. */
   readonly renames?: string | undefined;
 }
@@ -42,6 +44,21 @@ const pathOf = (id: string): string => id.slice(id.indexOf(':') + 1);
 const stepsOf = (path: string): string[] => path.split(/[:/\\]/u);
 const nameOfPath = (path: string): string => (NAMELESS.test(path) ? STANDARD_INPUT : stepsOf(path).at(-1)!);
 export const nameOfSource = (id: string): string => nameOfPath(pathOf(id));
+
+/** Whether a file has a name that somebody has chosen, in place of a path. */
+export const isPlainName = (path: string): boolean => stepsOf(path).length === 1 && !NAMELESS.test(path);
+
+/** The path from which a file last came. The ids of 0.7.0 have it in place of the name. */
+export const lastPathOf = ({ id }: Source, last: Supply): string => last.path ?? pathOf(id);
+
+/** Returns the name of a file's directory, without what differs between the runs of a pipeline. */
+export const directoryOf = (path: string): string | undefined =>
+  path
+    .split(':')
+    .at(-1)!
+    .split(/[/\\]/u)
+    .at(-2)
+    ?.replace(/^tmp\.\w+$|[\da-f]*\d[\da-f]*/gu, '');
 
 /** Returns the words by which `renamedFrom` finds a source. Only among the namesakes of 0.7.0 is that more than its name. */
 export function describeSource(id: string, { byId }: Pick<Supplies, 'byId'>): string {
@@ -62,7 +79,7 @@ export async function identifySource(
   const documents = written.map(({ id }) => id);
   const id = isFolder ? folderIdOf(source?.name) : await identifyFile(file, written, state);
   const renames = findRenamed(renamedFrom, id, isFolder ? undefined : documents, supplies);
-  return { id, isFolder, renames };
+  return { id, isFolder, renames, path: isFolder ? undefined : file };
 }
 
 /** A name that is not known is ignored, so that the step of a rename may stay in a pipeline. `documents` is absent for a folder. */

@@ -117,6 +117,8 @@ export interface ScopePlan extends StagingPlan {
   readonly drift?: readonly DocumentKeyName[];
   /** The documents that have changed in the folder. Publish them with `source` even if no value changes, so that Corral remembers them. */
   readonly news?: readonly string[];
+  /** The last release of the folder, if that has failed and was taken back, and the folder has not changed since. */
+  readonly failedRelease?: number | undefined;
   /** Why these changes must wait, although other scopes can be released. `errors` has this reason too. */
   readonly held?: string | undefined;
   /** The release that is being rolled out, if any. The differences then refer to that release. */

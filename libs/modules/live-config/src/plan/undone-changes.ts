@@ -5,10 +5,11 @@
  */
 import type { ReleaseRecord, Supply } from '../records/record.js';
 import type { DocumentKeyName } from '../records/types.js';
-import type { LookUp, SecretsContext } from './inputs.js';
+import type { LookUp, SecretsContext, State } from './inputs.js';
 import type { PastRelease } from './lineage.js';
 import { entryIn, sideOf } from './key-reader.js';
 import type { PlacedValue } from './merge-keys.js';
+import { CONTROLLER } from './supplies.js';
 import { readChange } from './undo.js';
 
 /** Each one keeps a few releases from the collector, so the oldest are given up. */
@@ -43,6 +44,29 @@ export async function findUndoneReleases(
     if (isOwn && isOpen && !isDisplaced) releases.push(past);
   }
   return { asOf: newest, releases };
+}
+
+/**
+ * Returns the last release of an unchanged source, if that has failed and one of its keys is among those `kept`. The run that made it did
+ * not succeed, so its repetition must not either. A rollback by a person is a decision, and no failure of the run.
+ */
+export async function findFailedRelease(
+  id: string,
+  supply: Supply,
+  kept: readonly DocumentKeyName[],
+  state: State,
+): Promise<number | undefined> {
+  if (kept.length === 0) return undefined;
+  const [past] = (await findUndoneReleases(id, supply, state.lookUp.lineage(state.base.release))).releases;
+  // 0.7.0 did not record when a source was last merged.
+  if (past === undefined || past.record.release <= (supply.asOf ?? state.supplies.release - 1)) return undefined;
+  const { release } = past.record;
+  if (past.undoneBy !== release && (await state.lookUp.record(past.undoneBy!))?.author !== CONTROLLER) return undefined;
+  const change = (await readChange(past.record, state)) ?? [];
+  const isMissing = change.some((key) =>
+    kept.some(({ document, name }) => document === key.document && name === key.name),
+  );
+  return isMissing ? release : undefined;
 }
 
 /** The release that has the values which replaced the undone ones. */

@@ -27,6 +27,8 @@ export interface Supply {
   readonly asOf?: number | undefined;
   /** Its releases that were undone at that time, and that it had not repeated. */
   readonly undone?: readonly number[] | undefined;
+  /** Where the file came from when it last changed. It identifies nothing, and only lets Corral doubt a namesake. */
+  readonly path?: string | undefined;
   /** Set if the source has had a name from its first release on. Up to 0.7.0, all folders shared one supply. */
   readonly isNamed?: true | undefined;
 }

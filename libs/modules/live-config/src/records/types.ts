@@ -190,6 +190,8 @@ export interface ReleaseResult {
   readonly release: ReleaseInfo;
   /** Set if the request has changed nothing. No release was made then, and `release` is the one that has these values already. */
   readonly isUnchanged?: true | undefined;
+  /** With `isUnchanged`: the last release of the file, if that has failed and was taken back. A wait then reports that release. */
+  readonly failedRelease?: number | undefined;
   /** The report of the wait. It is present only if `wait` was given. */
   readonly acknowledgement?: AcknowledgementReport | undefined;
   /** Why the release was not staged, although a strategy was named or is required. */

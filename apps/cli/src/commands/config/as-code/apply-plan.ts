@@ -78,7 +78,7 @@ export async function applyPlan(
   const unchanged = request.scopes
     .filter(({ application }) => !done.has(application))
     .map(({ application }) => describeScope({ namespace: request.namespace, application }));
-  return [...results.values(), ...(wait === undefined ? [] : await awaitUnchanged(store, unchanged, options))];
+  return [...results.values(), ...(wait === undefined ? [] : await awaitUnchanged(store, unchanged, plan, options))];
 }
 
 /** A scope without changes is published only so that Corral remembers the folder, which needs no stages. */
@@ -109,12 +109,18 @@ async function checkSchemaRights(store: ConfigApi, releases: readonly Release[])
  * Waits for the unchanged scopes too, and returns those whose release is not in force. An earlier run may have made a release, and ended
  * before the instances rejected it.
  */
-async function awaitUnchanged(store: ConfigApi, scopes: readonly string[], options: ApplyOptions): Promise<Applied[]> {
+async function awaitUnchanged(
+  store: ConfigApi,
+  scopes: readonly string[],
+  plan: NamespacePlan,
+  options: ApplyOptions,
+): Promise<Applied[]> {
   const failures: Applied[] = [];
   for (const scope of scopes) {
-    const { release } = await store.status(checkScope(scope));
+    const failedRelease = plan.scopes.find((each) => describeScope(each.scope) === scope)?.failedRelease;
+    const release = failedRelease ?? (await store.status(checkScope(scope))).release;
     if (release === 0) continue;
-    if (await reportIfInForce(store, scope, release, options)) {
+    if (failedRelease === undefined && (await reportIfInForce(store, scope, release, options))) {
       // A folder has the applications of many teams, so a restart that one of them has put off does not fail the run.
       const pending = await pendingRestartOf(store, scope);
       if (pending !== undefined) await options.say(pending);

@@ -2,11 +2,12 @@
  * Two teams that apply their own folders to one namespace have the same source, unless one of them names it. Each would then delete the
  * other's defaults. So a folder is compared with what its name has supplied in the whole namespace, and is refused in doubt.
  */
+import { entryIn } from '../../plan/key-reader.js';
 import { findRenamed, folderIdOf, nameOfSource, supplyOf } from '../../plan/sources.js';
 import type { DesiredScope, PlanRequest } from '../../plan/types.js';
 import type { ReleaseRecord, Supply } from '../../records/record.js';
 import { InvalidInputError } from '../../values/errors.js';
-import type { Scope } from '../../values/names.js';
+import { documentId, type Scope } from '../../values/names.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import { readLineage, readSupplies } from '../reading/read-supplies.js';
 import { skipUnreadable } from './application-warnings.js';
@@ -81,6 +82,18 @@ export class FolderRecord {
   async hasDroppedDefaults(): Promise<boolean> {
     if (this.#defaults === undefined) return false;
     return this.#defaults.supply.isNamed === true || this.#hasReleasedDefaults();
+  }
+
+  /** Nothing records which folder the defaults of 0.7.0 came from, so only a person can say whether they have been deleted. */
+  describeStayingDefaults(): string | undefined {
+    if (this.#defaults === undefined) return undefined;
+    const { record, supply } = this.#defaults;
+    const commands = supply.documents
+      .map(documentId)
+      .filter((id) => entryIn(record, id) !== undefined)
+      .map((id) => `"corral config delete ${this.request.namespace} ${id}"`);
+    if (commands.length === 0) return undefined;
+    return `the folder has no _defaults, but those that an earlier version has applied stay, because they may be another folder's; if they were yours, run ${commands.join(' and ')}, and otherwise pass --source NAME --renamed-from folder`;
   }
 
   /** While applications of this name are missing from the folder, the defaults may belong with those. @throws InvalidInputError */

@@ -168,7 +168,8 @@ export class Planner {
       ({ kind, values }) => kind === 'removed' || values.some((value) => value.kind === 'removed'),
     );
     if (deletes) await folder?.checkMayDeleteDefaults();
-    return compared;
+    const note = found.desired === undefined && !isEmptied ? folder?.describeStayingDefaults() : undefined;
+    return note === undefined ? compared : { ...compared, warnings: [note] };
   }
 
   async #compare(
@@ -292,12 +293,13 @@ async function secretsIn({ after, scope }: ComparedScope): Promise<string[]> {
 const isWorthReporting = (plan: ScopePlan): boolean =>
   hasChanges(plan) ||
   plan.errors.length + plan.unmanaged.length > 0 ||
-  (plan.rollingOut ?? plan.drift ?? plan.news) !== undefined;
+  (plan.rollingOut ?? plan.drift ?? plan.news) !== undefined ||
+  (plan.scope.application === undefined && plan.warnings !== undefined);
 
 function planOf(loaded: ComparedScope, step: number, invalid: readonly string[]): ScopePlan {
   const { desired, documents, outsideEdits, record, release, schemas, scope, subscribers, unmanaged } = loaded;
   const isRollingOut = record.release !== release;
-  const { drift = [], hasProposal, news = [], warnings = [] } = loaded;
+  const { drift = [], failedRelease, hasProposal, news = [], warnings = [] } = loaded;
   // The folder may be valid without the keys that were changed elsewhere, so those hold back only their own scope.
   const blocked = drift.length > 0 && invalid[0] !== undefined ? `with the kept keys, the ${invalid[0]}` : undefined;
   const errors = [...loaded.errors, ...(blocked === undefined ? invalid : [])];
@@ -315,6 +317,7 @@ function planOf(loaded: ComparedScope, step: number, invalid: readonly string[])
     ...(held !== undefined && { held }),
     ...(warnings.length > 0 && { warnings }),
     ...(drift.length > 0 && { drift }),
+    ...(failedRelease && { failedRelease }),
     ...((news.length > 0 || hasProposal) && { news }),
   };
   return { scope, release, step, documents, schemas, unmanaged, outsideEdits, instances, ...notes, errors };

@@ -19,7 +19,7 @@ const EDITS_MAX = 20;
 
 export interface Comparison extends Pick<
   ScopePlan,
-  'documents' | 'drift' | 'news' | 'outsideEdits' | 'schemas' | 'unmanaged' | 'warnings'
+  'documents' | 'drift' | 'failedRelease' | 'news' | 'outsideEdits' | 'schemas' | 'unmanaged' | 'warnings'
 > {
   readonly before: ScopeContent;
   readonly after: ScopeContent;
@@ -100,11 +100,11 @@ export async function compareScope(
     ...planned.documents.map(documentId).filter((id) => !wanted.has(id)),
     ...[...freshSchemas.keys()].filter((name) => !wantedSchemas.has(name)).map((name) => `schema:${name}`),
   ];
-  const { kept: drift = [], news = [], warnings = [] } = planned.draft.findings!;
+  const { failedRelease, kept: drift = [], news = [], warnings = [] } = planned.draft.findings!;
   const differing = new Set([...drift.map(({ document }) => document), ...unmanaged]);
   const outsideEdits = editsOf(differing, state.supplies.later);
   const after = { scope, release: record.release + 1, documents: planned.documents, schemas: freshSchemas };
-  const notes = { outsideEdits, drift, warnings: [...new Set([...warnings, ...moves])] };
+  const notes = { outsideEdits, drift, failedRelease, warnings: [...new Set([...warnings, ...moves])] };
   return { before, after, documents, schemas, unmanaged, news, ...notes };
 }
 

@@ -133,15 +133,19 @@ export class Publisher {
     } = unchanged ? { ...unchanged.findings, staging: AT_ONCE } : prepared.findings();
     const { groups, strategySkipped } = staging;
     if (unchanged === undefined && record.release % COLLECT_EVERY === 0) await this.#collect(scope, signal);
+    const failedRelease = unchanged?.findings?.failedRelease;
     const question = wait && { ...wait, isRepetition: unchanged !== undefined };
     return {
       release: describeRecord(record),
       ...(unchanged && { isUnchanged: true }),
+      ...(failedRelease && { failedRelease }),
       ...(strategySkipped && { strategySkipped }),
       ...(groups && { groups }),
       ...(kept.length > 0 && { kept }),
       ...(warnings.length > 0 && { warnings }),
-      ...(question && { acknowledgement: await this.#in.subscribers.waitFor(scope, record.release, question, signal) }),
+      ...(question && {
+        acknowledgement: await this.#in.subscribers.waitFor(scope, failedRelease ?? record.release, question, signal),
+      }),
     };
   }
 
