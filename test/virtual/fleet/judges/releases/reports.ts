@@ -168,7 +168,11 @@ function checkAcknowledgement(truth: Truth, asked: Report, report: Acknowledgeme
 
 function checkPublication(truth: Truth, asked: Report, result: ReleaseResult): void {
   const release = truth.release(asked.scope, result.release.release)!;
-  const isSkipped = truth.stages.length > 0 && !release.isStaged && !release.isEmergency;
+  // A request that changes nothing makes no release, so it skips no strategy, and names a release that was in force.
+  const isNew = result.isUnchanged !== true;
+  if (!isNew && truth.statesDuring(asked.scope, asked).every(({ stable }) => stable !== release.number))
+    throw new Violation('RequiredStrategy', `${describeRelease(release)} is said to stay, but was not in force`);
+  const isSkipped = isNew && truth.stages.length > 0 && !release.isStaged && !release.isEmergency;
   if (!release.isEmergency && isSkipped !== (result.strategySkipped !== undefined)) {
     const what = `${describeRelease(release)} ${isSkipped ? 'skipped' : 'follows'} the strategy, but the answer says otherwise`;
     throw new Violation('RequiredStrategy', what);
