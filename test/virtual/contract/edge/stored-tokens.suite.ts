@@ -70,6 +70,8 @@ describe('tokens in the cluster', () => {
       await Promise.all([issue('pipeline', { expiresInMs: 3_600_000 }), issue('web')]);
       const namesAfter = async (days: number) => {
         for (const { host } of two.platforms) host.wallClockOffsetMs += days * 86_400_000;
+        // The members must confirm the time, so their clocks move too.
+        two.stage.cluster.ensemble.timers.wallClockStepMs += days * 86_400_000;
         await two.stage.sleep(610_000);
         const { tokens } = (await admin('GET', '')).body as { tokens: { name: string; source: string }[] };
         return tokens.filter(({ source }) => source === 'cluster').map(({ name }) => name);
