@@ -70,7 +70,8 @@ const OPERATIONS: Readonly<
     allowed: ['platform'],
   },
   'publish a configuration': {
-    run: (client) => publish(client, 'shop/till', { port: 1 }),
+    // Each role publishes another value, because a change that changes nothing writes nothing.
+    run: (client, role) => publish(client, 'shop/till', { port: 1, by: role }),
     allowed: ['platform'],
   },
   'read the configuration of the till': {
