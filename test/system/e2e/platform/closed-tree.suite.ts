@@ -70,8 +70,8 @@ const OPERATIONS: Readonly<
     allowed: ['platform'],
   },
   'publish a configuration': {
-    // Each role publishes another value, because a change that changes nothing writes nothing.
-    run: (client, role) => publish(client, 'shop/till', { port: 1, by: role }),
+    // The other roles publish another value, because a change that changes nothing writes nothing.
+    run: (client, role) => publish(client, 'shop/till', { port: role === 'platform' ? 1 : 2 }),
     allowed: ['platform'],
   },
   'read the configuration of the till': {
