@@ -61,7 +61,9 @@ export class ConnectRequests {
       this.#reject(connection, 'the client does not accept a read-only member');
       return;
     }
-    if (lastZxidSeen > tree.appliedZxid) {
+    // A resumed session would keep values that the tree no longer has, because no watch fires for a znode that has become older.
+    const hasSeenLostHistory = sessionId !== 0n && member.hasSkipped?.(lastZxidSeen) === true;
+    if (lastZxidSeen > tree.appliedZxid && !hasSeenLostHistory) {
       throw new ProtocolViolationError(
         `the client has seen zxid ${formatZxid(lastZxidSeen)}, this member has only ${formatZxid(tree.appliedZxid)}; ` +
           'the client must try another member',
@@ -70,7 +72,8 @@ export class ConnectRequests {
     const grantedMs = negotiateTimeoutMs(timeoutMs, options);
     const echo = readOnly === undefined ? null : KNOWS_READ_ONLY;
     const pending = this.#writes.newPending(connection, 0, OpCode.createSession, ErrorCode.ok, echo);
-    if (sessionId === 0n) this.#create(connection, grantedMs, pending);
+    if (hasSeenLostHistory) this.#respondExpired(connection, pending);
+    else if (sessionId === 0n) this.#create(connection, grantedMs, pending);
     else this.#reattach(connection, sessionIdOf(sessionId), password ?? Buffer.alloc(0), grantedMs, pending);
   }
 

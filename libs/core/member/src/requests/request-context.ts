@@ -1,4 +1,4 @@
-import type { Logger } from '@corral/primitives';
+import type { Logger, Zxid } from '@corral/primitives';
 import type { Tree } from '@corral/znode';
 import type { AuditTrail } from '../audit/audited-operations.js';
 import type { BackupSource } from '../backup/backup-source.js';
@@ -21,6 +21,8 @@ export interface MemberState {
   readonly isSteppingDown?: () => boolean;
   /** Without a quorum only clients that accept a read-only member are served. */
   readonly hasQuorum: boolean;
+  /** Whether this member has skipped a zxid at its start. A client can know such a zxid only from a history that is lost. */
+  readonly hasSkipped?: (zxid: Zxid) => boolean;
   /** Flushes the connection, closes it and removes its watches. */
   closeConnection(connection: Connection): void;
 }

@@ -1,4 +1,4 @@
-import { formatZxid, highestUnseenZxid } from '@corral/primitives';
+import { formatZxid, highestUnseenZxid, type Zxid } from '@corral/primitives';
 import { JuteAclCodec, readTransaction, RecordReader } from '@corral/wire';
 import { OutstandingChanges, PrepareContext, SessionTracker, Tree } from '@corral/znode';
 import { ClientRequests } from '../requests/client-requests.js';
@@ -33,6 +33,8 @@ export class StandaloneMember {
   readonly #decider: WriteDecider;
   readonly #requests: ClientRequests;
   readonly #containers: ContainerManager;
+  /** The start has skipped the zxids between these two. */
+  readonly #skip: { readonly from: Zxid; readonly to: Zxid } | undefined;
   #nextFlushAtMs = 0;
   #failure: Error | undefined;
 
@@ -67,7 +69,8 @@ export class StandaloneMember {
     this.#commit = this.#newGroupCommit();
     if (options.skipsUnseenHistory === true) {
       const last = findLastTransaction(this.#tree.appliedZxid, ports.log);
-      this.#commit.skipThrough(highestUnseenZxid(last, ports.clock.wallClockMs()));
+      this.#skip = { from: last.zxid, to: highestUnseenZxid(last, ports.clock.wallClockMs()) };
+      this.#commit.skipThrough(this.#skip.to);
     }
     this.#decider = new WriteDecider(new PrepareContext(this.#tree, this.#outstanding, options), this.#commit);
     this.#sessions = new GlobalSessions({
@@ -234,6 +237,10 @@ export class StandaloneMember {
   }
 
   readonly hasQuorum = true;
+
+  hasSkipped(zxid: Zxid): boolean {
+    return this.#skip !== undefined && this.#skip.from < zxid && zxid < this.#skip.to;
+  }
 
   get connectionCount(): number {
     return this.#clients.connections.size;
