@@ -40,6 +40,17 @@ it.each<[DriverName, string, string | undefined]>([
   expect(read(driver, text).failsafe?.address).toBe(address);
 });
 
+it.each([
+  ['127.0.0.2:6379', '', '127.0.0.2:16379', '127.0.0.2'],
+  ['db-1:6379', '', 'db-1:16379', '0.0.0.0'],
+  ['db-1:6379', 'listen: 127.0.0.1:8008', 'db-1:16379', '0.0.0.0'],
+  ['db-1:6379', 'listen: 0.0.0.0:8008', 'db-1:8008', undefined],
+  ['127.0.0.2:60000', '', '127.0.0.2:50000', '127.0.0.2'],
+])('answers the other agents where they reach the database at %s: %j', (database, text, address, host) => {
+  const { failsafe } = read('redis', `${REDIS.replace('127.0.0.1:6379', database)}${text}`);
+  expect([failsafe?.address, failsafe?.listen?.host]).toEqual([address, host]);
+});
+
 it.each<[DriverName, string, RegExp]>([
   ['redis', '', /id: is required\n.*address: is required\n.*redis.stateFile: is required/],
   ['redis', '[', /agent.yaml: .*line 1/],

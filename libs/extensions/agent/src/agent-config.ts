@@ -1,7 +1,8 @@
 import { commandFence } from '@corral/failover';
-import { ConfigurationError, formatHost, type Logger } from '@corral/primitives';
+import { ConfigurationError, formatHost, isLoopback, type Logger, reachableAddresses } from '@corral/primitives';
 import { type Address, parseAddress } from '@corral/run';
 import { readSection, readSettingsFile } from '@corral/server-kit';
+import { networkInterfaces } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
 import { AgentSettings, FailsafeSettings, type SectionReader } from './agent-settings.js';
@@ -97,12 +98,23 @@ function readFailsafe(given: unknown, file: SettingsFile, agent: AgentSettings):
     file.fail('failsafe.secretFile', `must hold at least ${SECRET_LENGTH_MIN} characters`);
   const [database, listen] = [parseAddress(agent.address), parseAddress(agent.listen)];
   if (database === undefined) return undefined;
-  if (listen !== undefined) {
+  // Agents on other hosts cannot reach a port that is meant for a local load balancer or for local metrics.
+  const isListenLocal = listen !== undefined && isLoopback(listen.host) && !isLoopback(database.host);
+  if (listen !== undefined && (address !== undefined || !isListenLocal)) {
     const host = WILDCARDS.includes(listen.host) ? database.host : listen.host;
     return { secret, address: address ?? formatHost({ host, port: listen.port }) };
   }
   const own = parseAddress(address) ?? besideDatabase(database);
-  return { secret, address: formatHost(own), listen: own };
+  return { secret, address: formatHost(own), listen: { host: interfaceFor(own.host), port: own.port } };
+}
+
+/**
+ * The other agents may know this host by an address that it cannot listen on, as behind NAT, or by a name that it resolves to loopback
+ * itself, as Debian does. The port answers only signed requests, so it is then opened on every interface.
+ */
+function interfaceFor(host: string): string {
+  if (isLoopback(host) || reachableAddresses(networkInterfaces).includes(host)) return host;
+  return host.includes(':') ? '::' : '0.0.0.0';
 }
 
 const besideDatabase = ({ host, port }: Address): Address => ({

@@ -11,6 +11,7 @@ import type { Logger } from '@corral/primitives';
 import { ownHostName } from '@corral/recipes/internal';
 import { type Address, listen } from '@corral/run';
 import { onAbort } from '@corral/timing';
+import type { Server } from 'node:http';
 import { checkCapabilities } from './capabilities.js';
 import type { Driver } from './driver.js';
 import { createEndpoints } from './endpoints.js';
@@ -53,7 +54,8 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
   checkCapabilities(driver);
   const watchdog = options.startWatchdog?.(driver.emergencyStop) ?? new ProcessWatchdog(driver, logger);
   const watching = new AbortController();
-  let endpoints: ReturnType<typeof createEndpoints> | undefined;
+  let endpoints: Server | undefined;
+  let failsafePort: Server | undefined;
   try {
     const keyOf = (member: string): string | undefined => group.failsafeKeyOf(member);
     const failsafe =
@@ -87,11 +89,11 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
         for await (status of new Failover(client, { root }).watch(name, { signal: watching.signal }));
       })().catch(() => undefined);
     }
-    if (options.listen === undefined && options.failsafe?.listen !== undefined) {
-      endpoints = createEndpoints({ group: name, failsafe, confirm: (request) => group.confirmPrimary(request) });
+    if (options.failsafe?.listen !== undefined) {
+      failsafePort = createEndpoints({ group: name, failsafe, confirm: (request) => group.confirmPrimary(request) });
       // Nobody has asked for this port, so it must not keep a database from starting. The group's status warns of its absence.
-      await listen(endpoints, options.failsafe.listen).catch((error: Error) =>
-        logger('warn', 'failsafe mode has no port; set listen', { error: error.message }),
+      await listen(failsafePort, options.failsafe.listen).catch((error: Error) =>
+        logger('warn', 'failsafe mode has no port; set failsafe.address', { error: error.message }),
       );
     }
     await driver.check();
@@ -106,7 +108,7 @@ export async function runFailoverAgent(client: Client, options: AgentOptions): P
   } finally {
     watching.abort();
     watchdog.close();
-    endpoints?.close().closeAllConnections();
+    for (const server of [endpoints, failsafePort]) server?.close().closeAllConnections();
   }
 }
 
