@@ -160,7 +160,11 @@ function hasNewestSnapshot({ reload: own }: ReplicaReport, { candidates }: Group
   if (own?.source !== 'snapshot') return false;
   return (record.replication ?? NO_REPLICATION).members.every(({ id }) => {
     const member = candidates.find((candidate) => candidate.id === id);
-    const theirs = (member && answerOf(member, record))?.reload;
+    const answer = member && answerOf(member, record);
+    if (member === undefined || answer === undefined) return false;
+    // A standby without data has nothing to add. A primary without data may only lack its volume, and its files may be the newest.
+    if (!hasData(answer)) return id !== record.lastActive?.id && !hasUnknownData(member);
+    const theirs = answer.reload;
     const isComparable = theirs?.source === 'snapshot' && theirs.position !== undefined;
     return isComparable && comparePositions(theirs.position, own.position) <= 0;
   });

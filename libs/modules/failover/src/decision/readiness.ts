@@ -55,6 +55,9 @@ export function readinessOf(group: GroupState, record: GroupRecord, isStale: boo
   const unprotected = answersAlone ? shortage && `each write should reach ${shortage}` : undefined;
   const waiting = answersAlone ? undefined : shortage && `each commit waits for ${shortage}`;
   const commitsBlocked = held ?? refusesWrites ?? waiting ?? active.replication?.stall;
+  const afterwards = successor && whyTooFewWouldBeLeft(standbys, group, record);
+  // A primary that answers writes alone is survived in any case.
+  if (answersAlone && afterwards) warnings.push(`writes would be unprotected after a failover: ${afterwards}`);
   const obstacles = [
     held,
     paused && `automatic failover was paused by ${paused.askedBy}`,
@@ -66,6 +69,7 @@ export function readinessOf(group: GroupState, record: GroupRecord, isStale: boo
     unprotected && 'a failover could lose writes, because they are unprotected',
     successor === undefined ? whyNoSuccessor(standbys, group, record) : active.afterLoss?.obstacle,
     ...(successor ? whyNoWrites(active, group, record) : []),
+    answersAlone ? undefined : afterwards && `commits would wait after a failover: ${afterwards}`,
   ].filter((reason) => reason !== undefined);
   const silent = [active, ...standbys].filter((each) => !hasEvidence(each, each === active));
   const doubts = silent.map(({ id }) => `${id} has not reported whether it is ready`);
@@ -126,26 +130,36 @@ function whyTooFewReplicate(
 
 /** Why writes would not resume, although a standby could be promoted. */
 function whyNoWrites(active: Candidate, group: GroupState, record: GroupRecord): string[] {
-  const replication = record.replication ?? NO_REPLICATION;
-  const { synchronousCount } = replication;
   const standbys = group.candidates.filter((candidate) => candidate !== active);
   // Every standby must be ready, because any of them may turn out to be the most advanced.
   const unready = standbys.flatMap(({ id, replication: report }) => {
     const reason = report?.outdatedRecord ?? report?.condition?.unready;
     return reason === undefined ? [] : `${id}: ${reason}`;
   });
-  // A standby that is cut off would answer, but nothing shows that it could replicate from the next primary.
-  const candidates = group.candidates.filter(({ replication: report }) => report?.isCutOff !== true);
-  const obstacle = whyFailoverWouldWait({ ...group, candidates }, record);
-  if (obstacle !== undefined) return [...unready, explainObstacle(obstacle, votersOf(active, standbys, replication))];
-  const left = countSurvivingStandbys({ ...group, candidates }, record);
-  if (left >= synchronousCount || standbys.every((each) => each.replication?.abilities?.continuesAlone)) return unready;
-  const answersAlone = standbys.every((each) => each.replication?.abilities?.answersAlone);
-  return [
-    ...unready,
-    `${answersAlone ? 'writes would be unprotected' : 'commits would wait'} after a failover: each requires ${synchronousCount} of the standbys, and ${left} would be left`,
-  ];
+  const obstacle = whyFailoverWouldWait(withoutCutOff(group), record);
+  if (obstacle === undefined) return unready;
+  return [...unready, explainObstacle(obstacle, votersOf(active, standbys, record.replication ?? NO_REPLICATION))];
 }
+
+/** Why the next primary would have too few standbys, if a failover would succeed. */
+function whyTooFewWouldBeLeft(
+  standbys: readonly CandidateReport[],
+  group: GroupState,
+  record: GroupRecord,
+): string | undefined {
+  const { synchronousCount } = record.replication ?? NO_REPLICATION;
+  if (whyFailoverWouldWait(withoutCutOff(group), record) !== undefined) return undefined;
+  if (standbys.every((each) => each.replication?.abilities?.continuesAlone)) return undefined;
+  const left = countSurvivingStandbys(withoutCutOff(group), record);
+  if (left >= synchronousCount) return undefined;
+  return `each requires ${synchronousCount} of the standbys, and ${left} would be left`;
+}
+
+/** A standby that is cut off would answer, but nothing shows that it could replicate from the next primary. */
+const withoutCutOff = (group: GroupState): GroupState => ({
+  ...group,
+  candidates: group.candidates.filter(({ replication }) => replication?.isCutOff !== true),
+});
 
 /** The decision's own reason describes a failover that has not happened, so an operator is told about the standbys that cause it instead. */
 function explainObstacle(obstacle: string, voters: ReturnType<typeof votersOf>): string {

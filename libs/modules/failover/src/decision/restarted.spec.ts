@@ -46,6 +46,8 @@ describe('after the primary a has restarted', () => {
     ['its old snapshot never wins', FLOORED, [snapshot('a', 10, ALONE), ...STALE], undefined],
     ['its snapshot does not win over a log', CURRENT, [snapshot('a', 10), log('b'), empty('c')], undefined],
     ['a newer snapshot of a standby wins', CURRENT, [snapshot('a', 10), snapshot('b', 30), snapshot('c', 20)], 'b'],
+    ['that standby wins beside an empty one', CURRENT, [snapshot('a', 10), snapshot('b', 30), empty('c')], 'b'],
+    ['that standby waits for a primary without files', CURRENT, [empty('a'), snapshot('b', 30), empty('c')], undefined],
     ['that standby waits for an absent member', CURRENT, [snapshot('a', 10), snapshot('b', 30)], undefined],
     ['it wins a tie of snapshots', CURRENT, [snapshot('a', 30), snapshot('b', 30), snapshot('c', 20)], 'a'],
     ['it never wins empty', FLOORED, [empty('a'), ...STALE], undefined],

@@ -127,3 +127,13 @@ it('calls writes without a standby unprotected, and not blocked', async () => {
   expect(readiness).toMatchObject({ state: 'not-ready', unprotected: expect.stringContaining('0 replicate') });
   expect(readiness?.commitsBlocked).toBeUndefined();
 });
+
+it('calls a pair ready, and warns that its writes would be unprotected after a failover', async () => {
+  const stage = await ReplicaStage.start(OPTIONS, { a: {}, b: {} });
+  await stage.pass(SESSION_TIMEOUT_MS);
+  const warnings = [expect.stringContaining('writes would be unprotected after a failover')];
+  expect((await stage.status()).readiness).toEqual({ state: 'ready', reasons: [], warnings });
+  stage.killHost('a');
+  await stage.pass(FAILOVER_MS);
+  expect(stage.primaries).toEqual(['b']);
+});

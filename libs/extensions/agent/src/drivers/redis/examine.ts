@@ -133,7 +133,7 @@ async function examineRunning(
   if (own.settings['replica-read-only'] !== 'yes') findings.push({ kind: 'error', text: WRITABLE });
   if (context.synchronousCount > 0 && !syncsEachWrite(own.settings)) {
     const text =
-      'without appendonly yes, appendfsync always and no-appendfsync-on-rewrite no, a restart of all servers needs a forced failover';
+      'without appendonly yes, appendfsync always and no-appendfsync-on-rewrite no, a crash of all servers loses the last writes';
     findings.push({ kind: 'warning', text });
   }
   const isAdopted = new LineageFile(options.stateFile).read() !== undefined;
