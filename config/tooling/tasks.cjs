@@ -13,7 +13,8 @@ const tasks = {
   check: {
     parts: {
       types: [BUILD],
-      lint: ['eslint --max-warnings 0 .'],
+      // The types of the whole repository nearly fill Node's default heap of 4 GB, where collecting garbage takes a third of the time.
+      lint: ['node --max-old-space-size=8192 node_modules/eslint/bin/eslint.js --max-warnings 0 .'],
       format: ['prettier --check --log-level warn --cache .'],
       imports: ['depcruise --config config/tooling/dependency-cruiser.cjs libs apps test'],
     },
