@@ -29,7 +29,7 @@ export async function problemOf(response: Response): Promise<Problem> {
   const document = (await response.json().catch(() => ({}))) as Partial<ProblemDocument>;
   const kind = document.type?.split(':').at(-1) ?? 'unknown';
   const detail = document.detail ?? document.title ?? `the platform answered with status ${response.status}`;
-  return new Problem(response.status, kind, detail, document.errors, document as Record<string, unknown>);
+  return new Problem(response.status, kind, detail, document.errors, document);
 }
 
 /** Any error as a problem. */
