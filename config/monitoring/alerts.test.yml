@@ -275,6 +275,20 @@ tests:
         eval_time: 15m
         exp_samples: [{ labels: '{alertname="CorralFailoverUnprotected", severity="warning"}', value: 1 }]
 
+  - name: a group that is still ready warns of a lost agent
+    interval: 1m
+    input_series:
+      - { series: 'corral_failover_primary{group="cache",candidate="a"}', values: '1x40' }
+      - { series: 'corral_failover_primary{group="cache",candidate="b"}', values: '0x40' }
+      - { series: 'corral_failover_primary{group="cache",candidate="c"}', values: '0x20 stale' }
+    promql_expr_test:
+      - expr: 'count by (alertname, severity)(ALERTS{group="cache", alertstate="firing"})'
+        eval_time: 30m
+        exp_samples: []
+      - expr: 'count by (alertname, severity)(ALERTS{group="cache", alertstate="firing"})'
+        eval_time: 40m
+        exp_samples: [{ labels: '{alertname="CorralFailoverAgentMissing", severity="warning"}', value: 1 }]
+
   - name: one platform is down, then both
     interval: 1m
     input_series:

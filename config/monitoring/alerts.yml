@@ -253,6 +253,14 @@ groups:
         annotations:
           summary: 'no agent of failover group {{ $labels.group }} is reachable'
           action: 'Start the agents: nothing supervises the databases. After you remove a group, silence this alert for a day.'
+      # A Redis group that has lost one of three hosts is still ready, so no other alert tells of that loss.
+      - alert: CorralFailoverAgentMissing
+        expr: 'count by (group) (corral_failover_primary) < max_over_time((count by (group) (corral_failover_primary))[1d:1m])'
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'failover group {{ $labels.group }} has fewer agents than it had'
+          action: '"corral failover status" lists those that are left. After you remove a server, silence this alert for a day.'
       - alert: CorralFailoverNoPrimary
         expr: 'max by (group) (corral_failover_primary) == 0'
         for: 1m

@@ -32,6 +32,15 @@ describeWith('PostgreSQL stays available', [needsPostgres], () => {
     expect(await group.writesOn(b)).toEqual(group.written);
   });
 
+  it('finds no fault with a standby whose primary has no free connection', async () => {
+    const [a, b] = await group.startPair({ settings: { max_connections: '10' } });
+    await group.maintain(a);
+    await takeAllConnections(a);
+    // A round without peers makes the standby forget its last probe of the primary.
+    await b.driver.maintain({ role: 'standby', peers: [] }, inTime());
+    await group.untilCondition(b, 'it is ready', ({ unready }) => unready === undefined);
+  });
+
   it.each([
     ['default_transaction_read_only', 'on'],
     ['default_transaction_isolation', 'serializable'],

@@ -35,6 +35,36 @@ export function failoverSuite(stage: () => ConsoleStage): void {
     }
   });
 
+  it('calls the writes of a primary without replicas unprotected, and not blocked', async () => {
+    const { browser, connect } = stage();
+    const stopping = new AbortController();
+    const client = new Client({ connect }).start();
+    const databases = [1, 2].map(() => new FakeDatabase(client.lifetime.host.clock, 100n));
+    const agents = databases.map((database, index) =>
+      runFailoverAgent(client, {
+        group: 'cache',
+        driver: { ...database.driver, lossMsMax: 10_000 },
+        logger: silentLogger,
+        signal: stopping.signal,
+        candidate: { id: `cache-${index}`, address: `cache-${index}:6379` },
+        replication: { synchronousCount: 1 },
+        startWatchdog: () => database.watchdog,
+      }),
+    );
+    try {
+      await browser.on('/failover/cache', (page) => page.getByText('Ready to fail over', { exact: true }).waitFor());
+      for (const database of databases) if (database.isPrimary) database.condition = { acknowledgingCount: 0 };
+      await browser.look('/failover/cache', 'failover-unprotected', async (page) => {
+        await page.getByText('Writes are unprotected', { exact: true }).waitFor();
+        expect(await page.getByText('Commits are blocked').count()).toBe(0);
+      });
+    } finally {
+      stopping.abort();
+      await Promise.all(agents);
+      await client.deleteRecursive('/failover/cache').finally(() => client.close());
+    }
+  });
+
   it('shows whether a database is ready to fail over, and why not', async () => {
     const { browser, connect } = stage();
     const stopping = new AbortController();
