@@ -100,8 +100,8 @@ function jobsOf(names, durationOf = () => 0) {
   const virtual = jobs.filter(({ tier }) => tier === 'virtual');
   // These form one line, which must begin early. They keep the table's order, because a suite may use what an earlier one has downloaded.
   const onHost = jobs.filter(({ place }) => HOST_PLACES.includes(place));
-  // A long job that starts last would leave the other cores idle.
-  const others = jobs.filter((job) => !virtual.includes(job) && !onHost.includes(job));
+  // A long job that starts last would leave the other cores idle. Until costs are known, the ecosystem's programs count as the longest.
+  const others = jobs.filter((job) => !virtual.includes(job) && !onHost.includes(job)).reverse();
   return [...virtual, ...onHost, ...others.sort((a, b) => durationOf(b.name) - durationOf(a.name))];
 }
 
