@@ -84,6 +84,9 @@ async function explainOlderPlatform(cause: unknown): Promise<string | undefined>
   const { errors, reason, status } = cause.problem;
   const field = errors?.find(({ message }) => message.startsWith('does not exist'))?.field;
   if (reason !== 'no-route' && status !== 405 && field === undefined) return undefined;
+  // A command sends this field with every file, so the user has not asked for it.
+  if (errors?.some((each) => each.field === 'take' && each.message.startsWith('does not exist')) === true)
+    return `the platform at ${cause.url} runs Corral ${cause.version}, which does not know files by their names, so nothing was released; upgrade its hosts first, or use the CLI that they have`;
   const { CORRAL_VERSION } = await import('@corral/coordinator');
   if (minorOf(cause.version).localeCompare(minorOf(CORRAL_VERSION), 'en', { numeric: true }) >= 0) return undefined;
   const lacked = field === undefined ? 'this command' : `the field ${field}`;

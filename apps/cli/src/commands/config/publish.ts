@@ -74,6 +74,8 @@ export function definePublish(parent: Command): void {
         changes,
         file: options.source ?? pathOf(file),
         ...mergeOptionsOf(options),
+        // A platform of 0.7.0 would take the file for a new one, and keep the keys that it deletes. This field makes it refuse the request.
+        take: options.take ?? [],
       });
     });
 }
