@@ -143,6 +143,7 @@ describe('a file', () => {
   it.each([
     ['/ci/common/app.yaml', '/ci/web/app.yaml', 'a: 1\nb: 1\nown: 1'],
     ['/ci/base/app.yaml', '/ci/prod/app.yaml', 'a: 2'],
+    ['/ci/base/app.yaml', '/ci/prod/app.yaml', 'a: 2\nb: 2'],
     ['/one/config/app.yaml', '/other/config/app.yaml', 'a: 1\nown: 1'],
     ['-', '-', 'a: 1\nown: 1'],
   ])('from %s loses no key to a namesake from %s, until that claims the name', async (first, second, content) => {

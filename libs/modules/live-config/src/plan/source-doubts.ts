@@ -62,13 +62,18 @@ export function checkIsNoNamesake(source: Source, all: readonly Versions[], last
   const dropsHalf = dropped.length * 2 >= all.reduce((sum, { supplied }) => sum + supplied.keys.size, 0);
   const [from, to] = [directoryOf(earlier), directoryOf(path)];
   const hasMoved = from !== undefined && to !== undefined && from !== to;
-  if ([hasMoved, hasOwnKeys, dropsHalf].filter(Boolean).length < 2) return;
+  // An overlay lists only what differs, so it repeats no value of the file that it overrides.
+  const seemsOverlay = hasMoved && !all.some(repeatsAnyValue);
+  if (!seemsOverlay && [hasMoved, hasOwnKeys, dropsHalf].filter(Boolean).length < 2) return;
   const name = nameOfSource(source.id);
   throw new InvalidInputError(
     `source ${name}`,
     `would lose ${listKeys(dropped)}, and last came from ${earlier === '-' ? 'standard input too' : earlier}, so this may be another file; if it is, give it a name of its own with --source, and if it is the same, pass --source ${name}`,
   );
 }
+
+const repeatsAnyValue = ({ file, supplied }: Versions): boolean =>
+  [...file.keys].some(([name, { value }]) => isSameValue(value, supplied.keys.get(name)?.value));
 
 /**
  * Nobody tells Corral that a file has gone, so after a rename its old name would hold on to the keys that the file deletes. The doubt ends
