@@ -35,7 +35,8 @@ import type { Preflight } from '../subscribers/preflight.js';
 import { checkWait, type Subscribers } from '../subscribers/subscribers.js';
 import type { Precondition } from './precondition.js';
 import type { CheckCall, ReleaseCheck } from './release-check.js';
-import type { CheckedRelease, Commit, ReleaseWriter } from './release-writer.js';
+import type { Commit } from './commit.js';
+import type { CheckedRelease, ReleaseWriter } from './release-writer.js';
 
 /** The publisher runs the collector once in this many releases, so that a scope stays bounded even where no controller runs. */
 const COLLECT_EVERY = 20;

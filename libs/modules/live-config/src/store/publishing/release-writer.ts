@@ -1,7 +1,7 @@
-import { type Fence, MultiError, type MultiOperation, ops } from '@corral/client';
+import { MultiError, type MultiOperation, ops } from '@corral/client';
 import { ErrorCode, parentPath } from '@corral/model';
 import type { HostClock } from '@corral/timing';
-import { changesBetween, type Draft, type DraftBuilder } from '../../plan/draft.js';
+import { changesBetween, type Draft } from '../../plan/draft.js';
 import { withSupply } from '../../plan/supplies.js';
 import type { EncodedContent } from '../../records/content.js';
 import { type CurrentRelease, inlineContents } from '../../records/current-release.js';
@@ -16,7 +16,6 @@ import {
 import { lastReleaseIn } from '../../records/release-counter.js';
 import { continueWatch, type JudgingOptions, type ReleaseWatch, startWatch } from '../../records/release-watch.js';
 import { abortRollout, type RolloutState } from '../../records/rollout-state.js';
-import type { ReleaseOrigin } from '../../records/types.js';
 import {
   ConflictError,
   IntegrityError,
@@ -42,6 +41,7 @@ import { ScopeIndex } from '../maintenance/scope-index.js';
 import { readSupplies } from '../reading/read-supplies.js';
 import { operationOf, type Precondition, withinJointSize } from './precondition.js';
 import { rememberSecrets } from './remember-secrets.js';
+import type { Commit, Verdict } from './commit.js';
 import { UnchangedScopes } from './unchanged-scopes.js';
 
 /**
@@ -50,49 +50,11 @@ import { UnchangedScopes } from './unchanged-scopes.js';
  */
 const ATTEMPTS_MAX = 32;
 
-/** A release to be committed. Everything in it has been checked. */
-export interface Commit {
-  readonly scope: Scope;
-  readonly author: string;
-  readonly comment: string;
-  readonly expectedRelease: number | undefined;
-  readonly fence: Fence | undefined;
-  /** With `watchMs` among these, a release without stages is watched too. */
-  readonly judging?: JudgingOptions;
-  readonly make: DraftBuilder;
-  readonly origin?: ReleaseOrigin & Pick<ReleaseRecord, 'isForced'>;
-  /** Writes that happen together with the release, or not at all. */
-  readonly alsoWrite?: ((release: number) => readonly MultiOperation[]) | undefined;
-  /** The release that a rollback repeats. */
-  readonly repeats?: ReleaseRecord | undefined;
-  /** The documents that the release intends to change. If another release changes one of them meanwhile, that is a conflict. */
-  readonly touches: readonly string[];
-  /** If true, a draft that changes anything is a conflict, because it has not been approved. */
-  readonly mustBeUnchanged?: boolean;
-  /** Judges each attempt before anything is written, and throws to refuse it. */
-  readonly judge: (record: ReleaseRecord, draft: Draft) => Promise<Verdict>;
-  /**
-   * If true, the member has caught up since the call began, as when the policy was read. That saves a sync, which is a round trip to a
-   * quorum.
-   */
-  readonly isSynced?: boolean;
-  readonly signal: AbortSignal | undefined;
-}
-
 export interface Committed {
   /** The new release, or the one that has the values already. */
   readonly record: ReleaseRecord;
   /** The draft, if it has changed nothing, so that no release was made. */
   readonly unchanged?: Draft;
-}
-
-export interface Verdict {
-  /** The znodes that must be unchanged when the release is committed. */
-  readonly preconditions: readonly Precondition[];
-  /** The first state of the rollout. Without one, all subscribers get the release at once. */
-  readonly rollout?: RolloutState | undefined;
-  /** Whether the controller must look out for replicas that reject the release. */
-  readonly isOnTrial?: boolean;
 }
 
 /** What the attempts of one release share. */

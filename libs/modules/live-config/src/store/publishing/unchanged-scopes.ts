@@ -13,7 +13,7 @@ import { type ConfigClient, withSignal } from '../../znodes/client-port.js';
 import { prepareContents } from '../../znodes/content-writer.js';
 import type { CurrentZnode, ScopeReader, SupplyNote } from '../../znodes/scope-reader.js';
 import { readSupplies } from '../reading/read-supplies.js';
-import type { Commit } from './release-writer.js';
+import type { Commit } from './commit.js';
 
 /** A draft, and the release that has its values already. */
 export interface Unchanged {
