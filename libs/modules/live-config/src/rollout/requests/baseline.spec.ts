@@ -38,3 +38,16 @@ it.each([true, false])(
     expect(counter.answers).toMatchObject([{ total: 0, past: [{ counts: [0, 0, 100] }] }]);
   },
 );
+
+it('does not compare with a release that was replaced seconds after it came', () => {
+  let nowMs = 0;
+  const counter = new RequestCounter({ nowMs: () => nowMs } as HostClock);
+  counter.count('served', 100);
+  nowMs += 60_000;
+  counter.releaseChanged();
+  counter.count('failed', 8);
+  nowMs += 2000;
+  counter.releaseChanged();
+  counter.ask([{ key: 'own:0', round: 1, isCumulative: true }]);
+  expect(counter.answers).toMatchObject([{ past: [{ counts: [0, 0, 100] }] }]);
+});

@@ -2,6 +2,7 @@ import type { HostClock } from '@corral/timing';
 import type { ReleaseNumbers } from '../../records/acknowledgement.js';
 import type { CountAnswer, CountQuestion, RouteCounts } from '../../records/counts.js';
 import type { RequestOutcome } from '../../records/request-outcome.js';
+import { WARM_UP_MS } from '../gate-watch.js';
 import {
   addTo,
   classOf,
@@ -95,8 +96,9 @@ export class RequestCounter {
   }
 
   releaseChanged(): void {
-    // The counts of a bad release would excuse the next one.
-    if (!this.#isWithdrawn) this.#before = this.#present;
+    // The counts of a bad release would excuse the next one. A release that is replaced within its warm-up may be bad, and not yet judged.
+    const isBrief = this.#before.size > 0 && this.#clock.nowMs() - this.#releaseSinceMs < WARM_UP_MS;
+    if (!this.#isWithdrawn && !isBrief) this.#before = this.#present;
     [this.#hasReturned, this.#isWithdrawn, this.#running] = [this.#isReturning, false, this.#chosen];
     // The names stay, so that the same ones are counted apart before and after the release.
     for (const counts of this.#totals.values()) counts.fill(0);
