@@ -18,3 +18,6 @@ export { runProcess } from './run/run-process.js';
 
 /** Only a run with `--upstream` loads the proxy and the SDK's routing. */
 export const loadUpstreams = () => import('./upstreams/upstreams.js');
+
+/** Only a run with `--template` loads Liquid. */
+export const loadTemplates = () => import('./run/output/template.js');

@@ -85,5 +85,7 @@ export const READERS = {
     'yaml',
     `(lambda tree: {k if isinstance(k, str) else 'type of ' + repr(k): v for k, v in tree.items()})(yaml.safe_load(open(f, 'rb')))`,
   ),
+  tomllib: python('tomllib', `tomllib.load(open(f, 'rb'))`),
+  ElementTree: python('xml.etree.ElementTree as tree', `{'V': tree.parse(f).getroot().text}`),
   Properties: java,
 } satisfies Record<string, Reader>;

@@ -1,3 +1,4 @@
+import type { Spellings } from './formats/spellings.js';
 import type { DocumentKey } from './names.js';
 import type { ConfigTree, ConfigValue } from './tree.js';
 
@@ -34,6 +35,8 @@ export interface ConfigDocument {
   readonly content: string;
   /** The value with all levels merged. For the format `text`, it is the text. */
   readonly value: ConfigValue;
+  /** @internal The scalars such as `OFF` that the weaker levels have written without quotes, which `content` does not show. */
+  readonly inheritedSpellings?: Spellings | undefined;
 }
 
 /** One change of a release: a document written, or one deleted. */

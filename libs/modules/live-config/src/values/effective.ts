@@ -1,4 +1,5 @@
 import type { ConfigDocument, DocumentFormat } from './documents.js';
+import { inheritedSpellings } from './formats/spellings.js';
 import { documentId, type DocumentKey } from './names.js';
 import { mergeLayers } from './removals.js';
 import { type ConfigTree, type ConfigValue, isTree } from './tree.js';
@@ -25,16 +26,17 @@ export interface MergedConfig {
 export function mergeLevels(scopes: readonly (readonly LevelDocument[])[], profiles: readonly string[]): MergedConfig {
   const documents = new Map<string, ConfigDocument>();
   const trees: ConfigTree[] = [];
+  const levelsByName = new Map<string, readonly LevelDocument[]>();
   for (const scope of scopes) {
     for (const document of inMergeOrder(scope, profiles)) {
       const { name, format, content, value } = document;
       const under = documents.get(name)?.value;
-      documents.set(name, {
-        name,
-        format,
-        content,
-        value: isTree(value) ? mergeLayers(isTree(under) ? [under, value] : [value]) : value,
-      });
+      const merged = isTree(value) ? mergeLayers(isTree(under) ? [under, value] : [value]) : value;
+      const levels = [...(levelsByName.get(name) ?? []), document];
+      levelsByName.set(name, levels);
+      // The spellings cost a second parse, so only a caller that asks for them pays.
+      const lazy = { inheritedSpellings: { get: () => inheritedSpellings(levels) } };
+      documents.set(name, Object.defineProperties({ name, format, content, value: merged }, lazy));
       if (isTree(value)) trees.push(value);
     }
   }

@@ -1,5 +1,6 @@
 import type { ConfigSubscribeOptions, ConfigSubscriptionHandle, SubscribedConfig } from '@corral/api';
 import type { ApplyOutcome, ConfigTree, ConfigValue } from '@corral/live-config';
+import type { ConfigDocument } from '@corral/live-config/internal';
 import type { Logger } from '@corral/primitives';
 
 export interface Release {
@@ -8,6 +9,8 @@ export interface Release {
   readonly values: ConfigTree;
   /** By name; a text document is a string. */
   readonly documents: Readonly<Record<string, ConfigValue>>;
+  /** The documents with their formats and texts, which say more about a value than its type. */
+  readonly sources?: readonly ConfigDocument[];
   /** Masks the release's encrypted values in a text. It is absent while no server can say which those are. */
   readonly conceal?: ((text: string) => string | Promise<string>) | undefined;
 }
@@ -40,5 +43,6 @@ const releaseOf = (config: SubscribedConfig, conceal: Conceal): Release => ({
   revision: `${config.release}.${config.defaultsRelease}`,
   values: config.values,
   documents: Object.fromEntries([...config.documents.values()].map(({ name, value }) => [name, value])),
+  sources: [...config.documents.values()],
   conceal: config.source === 'local-copy' ? undefined : (text) => conceal(text, config),
 });

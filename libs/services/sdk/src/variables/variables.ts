@@ -36,7 +36,8 @@ export function variablesOf(values: ConfigTree): Variables {
   const allowed = process.env['CORRAL_ENV_ALLOW']?.split(',').map((name) => name.trim()) ?? [];
   // The file of the local mode belongs to the user who runs the program.
   const isTrusted = Boolean(process.env['CORRAL_LOCAL']);
-  const entries = Object.entries(values).flatMap(([name, value]): [string, string][] => {
+  const entries = Object.entries(values).flatMap(([name, given]): [string, string][] => {
+    const value = given ?? '';
     if (!VARIABLE.test(name) || typeof value === 'object') return [];
     if (!isTrusted && PROTECTED_VARIABLES.test(name) && !allowed.includes(name))
       throw new Error(`${name} is a protected variable; remove it, or list it in CORRAL_ENV_ALLOW`);

@@ -24,6 +24,12 @@ export function eventOf(snapshot: ConfigSnapshot): FeedEvent {
 
 /** The document for a configuration. */
 export function effectiveDocument({ release, defaultsRelease, values, documents }: EffectiveConfig): EffectiveDocument {
-  const list = [...documents.values()].map(({ name, format, content, value }) => ({ name, format, content, value }));
+  const list = [...documents.values()].map(({ name, format, content, value, inheritedSpellings }) => ({
+    name,
+    format,
+    content,
+    value,
+    ...(inheritedSpellings && { inheritedSpellings }),
+  }));
   return { revision: `${release}.${defaultsRelease}`, release, defaultsRelease, values, documents: list };
 }

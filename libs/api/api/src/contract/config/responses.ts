@@ -29,6 +29,9 @@ export interface EffectiveDocument {
     readonly content: string;
     /** The value of the document with all of its levels merged. For the format `text`, it is the text. */
     readonly value: ConfigValue;
+    /** The keys and values, such as `OFF` and `1.0`, that weaker levels in YAML have written without quotes. */
+    readonly inheritedSpellings?:
+      { readonly values: Readonly<Record<string, string>>; readonly keys: readonly string[] } | undefined;
   }[];
 }
 

@@ -4,6 +4,7 @@ import { type ConfigValue, pointerStep } from '../tree.js';
 import type { ScalarReading } from './scalars.js';
 
 const LITERAL = /(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)(?![\w.+-])/uy;
+const COMMENT = /\/\/[^\r\n]*|\/\*[^]*?\*\//uy;
 
 /** What is told of a text while it is read. */
 export interface JsonObserver {
@@ -11,6 +12,9 @@ export interface JsonObserver {
   onText?(text: string, pointer: string, start: number, end: number): void;
   /** A number, a boolean or null, as it is written. */
   onLiteral?(source: string, pointer: string, start: number, end: number): void;
+  onKey?(key: string): void;
+  /** A comment, or a comma after the last item. The reader allows them only for an observer that has this method. */
+  onExtension?(start: number, end: number): void;
   /** A key that its object has already. */
   onDuplicateKey?(key: string, start: number): void;
 }
@@ -91,6 +95,7 @@ class JsonReader {
       const start = this.#at;
       if (this.#text[start] !== '"') this.#fail(`expected a key in double quotes, not ${this.#here()}`);
       const key = this.#string();
+      this.#observer.onKey?.(key);
       if (Object.hasOwn(members, key)) this.#observer.onDuplicateKey?.(key, start);
       this.#blank();
       if (this.#text[this.#at] !== ':') this.#fail(`expected ":", not ${this.#here()}`);
@@ -139,8 +144,17 @@ class JsonReader {
       const character = this.#text[this.#at];
       if (character !== ',' && character !== end) this.#fail(`expected "," or "${end}", not ${this.#here()}`);
       this.#at += 1;
-      if (character === end) return;
+      if (character === end || this.#takeEndAfterComma(end)) return;
     }
+  }
+
+  #takeEndAfterComma(end: string): boolean {
+    const comma = this.#at - 1;
+    this.#blank();
+    if (this.#observer.onExtension === undefined || this.#text[this.#at] !== end) return false;
+    this.#observer.onExtension(comma, comma + 1);
+    this.#at += 1;
+    return true;
   }
 
   #string(): string {
@@ -168,8 +182,19 @@ class JsonReader {
   }
 
   #blank(): void {
-    for (let at = this.#text[this.#at]; at === ' ' || at === '\n' || at === '\t' || at === '\r';)
-      at = this.#text[(this.#at += 1)];
+    do {
+      for (let at = this.#text[this.#at]; at === ' ' || at === '\n' || at === '\t' || at === '\r';)
+        at = this.#text[(this.#at += 1)];
+    } while (this.#text[this.#at] === '/' && this.#takeComment());
+  }
+
+  #takeComment(): boolean {
+    if (this.#observer.onExtension === undefined) return false;
+    COMMENT.lastIndex = this.#at;
+    if (!COMMENT.test(this.#text)) this.#fail('a comment begins with // or /*, and the second kind ends with */');
+    this.#observer.onExtension(this.#at, COMMENT.lastIndex);
+    this.#at = COMMENT.lastIndex;
+    return true;
   }
 
   #here(): string {

@@ -28,7 +28,7 @@ const SPELLINGS: Readonly<Record<DotenvDialect | 'all', readonly Spelling[]>> = 
   ],
 };
 
-function spell(text: string, dialect: DotenvDialect | 'all'): string | undefined {
+export function spellDotenv(text: string, dialect: DotenvDialect | 'all'): string | undefined {
   return SPELLINGS[dialect].reduce<string | undefined>((found, spelling) => found ?? spelling(text), undefined);
 }
 
@@ -38,9 +38,9 @@ export function dotenvValue(
   dialect: DotenvDialect | undefined,
   usage: (dialect: DotenvDialect) => string,
 ): string {
-  const written = spell(text, dialect ?? 'all');
+  const written = spellDotenv(text, dialect ?? 'all');
   if (written !== undefined) return written;
-  const others = DOTENV_DIALECTS.filter((each) => spell(text, each) !== undefined).map(usage);
+  const others = DOTENV_DIALECTS.filter((each) => spellDotenv(text, each) !== undefined).map(usage);
   const who = dialect === undefined ? 'some readers of .env files' : `the dialect ${dialect}`;
   throw new Error(`${who} would change this value; name its reader with ${others.join(' or ')}, or use JSON`);
 }

@@ -1,23 +1,30 @@
 import type { ConfigTree, ConfigValue } from '@corral/live-config';
+import type { Spellings } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
 import type { EnvSpec, FileFormat } from '../options.js';
 import { DOTENV_DIALECTS, type DotenvDialect, dotenvValue } from './dotenv-value.js';
-import { propertiesText } from './escaping.js';
-import { leavesOf, propertyName } from './leaves.js';
+import { doubleQuoted, propertiesText } from './escaping.js';
+import { type Leaf, leavesOf, propertyName } from './leaves.js';
+import { NO_SPELLINGS, spellingAt, textAt } from './source-facts.js';
 import { variablesOf } from './variables.js';
 
 /** @throws Error naming a value that the format cannot hold */
-export function formatValues(values: ConfigTree, format: FileFormat, env: EnvSpec): string {
+export function formatValues(
+  values: ConfigTree,
+  format: FileFormat,
+  env: EnvSpec,
+  spellings: Spellings = NO_SPELLINGS,
+): string {
   if (format === 'json') return `${JSON.stringify(values, undefined, 2)}\n`;
-  if (format === 'yaml') return yamlText(values);
+  if (format === 'yaml') return `${linesOf(values, [], spellings).join('\n')}\n`;
   if (format === 'properties') {
-    return Array.from(leavesOf(values), ({ path, value }) => {
-      const key = propertiesText(propertyName(path)).replaceAll(/(?<!^\\) /g, '\\ ');
-      return `${key}=${propertiesText(String(value))}\n`;
+    return Array.from(leavesOf(values), (leaf) => {
+      const key = propertiesText(propertyName(leaf.path)).replaceAll(/(?<!^\\) /g, '\\ ');
+      return `${key}=${propertiesText(textAt(spellings, leaf))}\n`;
     }).join('');
   }
   const dialect = DOTENV_DIALECTS.find((each) => format === `dotenv-${each}`);
-  return Object.entries(variablesOf(values, env))
+  return Object.entries(variablesOf(values, env, spellings))
     .map(([name, text]) => dotenvLine(name, text, dialect))
     .join('');
 }
@@ -31,28 +38,26 @@ function dotenvLine(name: string, text: string, dialect: DotenvDialect | undefin
 }
 
 // Writes YAML that parsers of versions 1.1 and 1.2 read alike. A library writes for one version, and leaves `=` or `1e-7` unquoted.
+// A scalar that its author has left without quotes stays so, because the program then reads what it read in its own file.
 
 const PLAIN = /^[A-Za-z/][\w./@+-]*(?:(?::| )[\w./@+-]+)*$/;
 const RESERVED = /^(?:y|n|yes|no|on|off|true|false|null|e[-+]?\d+)$/i;
-/** What JSON leaves as it is, and YAML forbids or takes for a line break. */
-const UNPRINTABLE = /[\x7f-\xa0\u2028\u2029\ufeff\ufffe\uffff]/g;
 /** YAML allows 1,024 characters before the colon. */
 const IMPLICIT_KEY_LENGTH_MAX = 1000;
 
-const yamlText = (value: ConfigValue): string => `${linesOf(value).join('\n')}\n`;
-
-function linesOf(value: ConfigValue): string[] {
-  if (!isFilled(value)) return [inline(value)];
+function linesOf(value: ConfigValue, path: Leaf['path'], spellings: Spellings): string[] {
+  if (!isFilled(value)) return [spellingAt(spellings, path, value) ?? inline(value)];
   if (Array.isArray(value)) {
-    return (value as readonly ConfigValue[]).flatMap((item) =>
-      linesOf(item).map((line, i) => (i === 0 ? '- ' : '  ') + line),
+    return (value as readonly ConfigValue[]).flatMap((item, index) =>
+      linesOf(item, [...path, index], spellings).map((line, i) => (i === 0 ? '- ' : '  ') + line),
     );
   }
   return Object.entries(value as Record<string, ConfigValue>).flatMap(([key, item]) => {
-    const name = inline(key);
+    const name = spellings.keys.includes(key) ? key : inline(key);
     const [explicit, head] = name.length > IMPLICIT_KEY_LENGTH_MAX ? [[`? ${name}`], ':'] : [[], `${name}:`];
-    if (!isFilled(item)) return [...explicit, `${head} ${inline(item)}`];
-    return [...explicit, head, ...linesOf(item).map((line) => `  ${line}`)];
+    const lines = linesOf(item, [...path, key], spellings);
+    if (!isFilled(item)) return [...explicit, `${head} ${lines[0]}`];
+    return [...explicit, head, ...lines.map((line) => `  ${line}`)];
   });
 }
 
@@ -62,9 +67,6 @@ const isFilled = (value: ConfigValue): boolean =>
 function inline(value: ConfigValue): string {
   // Version 1.1 requires a point before an exponent.
   if (typeof value === 'number') return String(value).replace(/^(-?\d+)e/, '$1.0e');
-  if (typeof value === 'string' && PLAIN.test(value) && !RESERVED.test(value)) return value;
-  return JSON.stringify(value).replaceAll(
-    UNPRINTABLE,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  if (typeof value !== 'string') return JSON.stringify(value);
+  return PLAIN.test(value) && !RESERVED.test(value) ? value : doubleQuoted(value);
 }

@@ -6,9 +6,12 @@ export interface Leaf {
   readonly value: string | number | boolean;
 }
 
-/** The scalars of a tree, without the nulls. */
+/** The scalars of a tree. Null and an empty list are the empty text, as for Spring, because they override a program's default. */
 export function* leavesOf(value: ConfigValue, path: Leaf['path'] = []): Generator<Leaf> {
-  if (value === null) return;
+  if (value === null || (Array.isArray(value) && value.length === 0)) {
+    yield { path, value: '' };
+    return;
+  }
   if (typeof value !== 'object') {
     yield { path, value };
     return;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { ConfigTree } from '@corral/live-config';
-import { parseContent, valueAt } from '@corral/live-config/internal';
+import { mergeLevels, parseContent, valueAt } from '@corral/live-config/internal';
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,8 @@ import { replaceFiles } from './files.js';
 import { formatValues } from './formats.js';
 import { Outputs } from './outputs.js';
 import { withoutSecrets } from './secrets.js';
-import { variablesOf } from './variables.js';
+import { spellingsIn } from './source-facts.js';
+import { checkLoginVariables, variablesOf } from './variables.js';
 
 const ENV = { prefix: '', allowed: [] };
 const AWKWARD = [` a'b"c $(echo x) \`id\` \\n`, 'two\nlines', '#no', 'no', '', 'ü€😀', '$HOME; x=1'];
@@ -78,7 +79,10 @@ describe('a template', () => {
       '0 false 80 80',
     ],
     ['{{ config.absent | default: 4 }}{% if config.absent.too %}x{% endif %}', '4'],
-    ['{{ config.text }} {{ documents["motd.txt"] }} {{ config.pool | json }}', '{{ 1 }} hello {"min":0,"tls":false}'],
+    [
+      '{{ config.text | raw }} {{ documents["motd.txt"] }} {{ config.pool | json }}',
+      '{{ 1 }} hello {"min":0,"tls":false}',
+    ],
     ['{% for i in services.web %}{{ i.endpoint }} {% endfor %}', '127.0.0.1:80 [::1]:80 '],
     ['{% if services[config.backend].size > 1 %}{{ services.web.first.id }}{% endif %}', 'a'],
     ['{% for i in services.nothing %}x{% else %}empty{% endfor %}', 'empty'],
@@ -143,6 +147,7 @@ describe('variables', () => {
       POOL_MAX_SIZE: '4',
       HOSTS_0: 'a',
       HOSTS_1_TLS: 'false',
+      NONE: '',
     });
   });
 
@@ -164,8 +169,38 @@ describe('variables', () => {
   });
 });
 
+it("refuses a variable that the login's would hide, unless they agree", () => {
+  expect(() => checkLoginVariables({ USER: 'reporter' }, { USER: 'deploy' })).toThrow('env -u USER');
+  expect(() => checkLoginVariables({ USER: 'a', LANG: 'de', PORT: '1' }, { USER: 'a', PORT: '2' })).not.toThrow();
+});
+
 describe('a file', () => {
   const values = { a: AWKWARD };
+
+  it('has the empty values, which override the defaults of a program', () => {
+    const empty = { cors: { origins: [], headers: null } };
+    expect(formatValues(empty, 'properties', ENV)).toBe('cors.origins=\ncors.headers=\n');
+    expect(formatValues(empty, 'dotenv', ENV)).toBe('CORS_ORIGINS=\nCORS_HEADERS=\n');
+  });
+
+  it('means to each version of YAML what its sources did, also under a profile', () => {
+    const base = 'debug: OFF\nmode: 0644\nland: "NO"\nv: 1.0\npages: { 404: [22:22] }\nlate: yes\n';
+    const levels = [base, 'late: "yes"\nday: 2027-01-31'].map((content, i) => {
+      const value = parseContent('yaml', content, 'main');
+      return { name: 'main', profile: [undefined, 'eu'][i], format: 'yaml', content, value } as const;
+    });
+    const merged = mergeLevels([levels], ['eu']);
+    const spellings = spellingsIn({
+      ...merged,
+      revision: '1.0',
+      documents: {},
+      sources: [...merged.documents.values()],
+    });
+    expect(formatValues(merged.values, 'yaml', ENV, spellings)).toBe(
+      'debug: OFF\nmode: 0644\nland: "NO"\nv: 1.0\npages:\n  404:\n    - 22:22\nlate: "yes"\nday: 2027-01-31\n',
+    );
+    expect(formatValues(merged.values, 'properties', ENV, spellings)).toContain('\nv=1.0\n');
+  });
 
   it('reads back as JSON, YAML 1.1 and properties', () => {
     expect(JSON.parse(formatValues(values, 'json', ENV))).toEqual(values);

@@ -9,8 +9,9 @@ import type { Discovery, Subject } from './discovery.js';
 import { differsOnDisk, type FileContent, replaceFiles, stageCopy, type WriteOptions } from './files.js';
 import { formatValues } from './formats.js';
 import { closedModeOf } from './secrets.js';
+import { spellingsIn, textTypesIn } from './source-facts.js';
 import type * as Templates from './template.js';
-import { variablesOf } from './variables.js';
+import { checkLoginVariables, variablesOf } from './variables.js';
 
 /** Below the 30 s that a subscription gives its validators. */
 const VALIDATE_MS_MAX = 25_000;
@@ -68,7 +69,8 @@ export class Outputs {
    */
   async prepare(release: Release, signal: AbortSignal, subjects = new Set<Subject>()): Promise<Output> {
     const { env, exportsEnv } = this.#options;
-    const variables = exportsEnv ? variablesOf(release.values, env) : {};
+    const variables = exportsEnv ? variablesOf(release.values, env, spellingsIn(release)) : {};
+    checkLoginVariables(variables, process.env);
     let checksum = '';
     let isChecksumUsed = false;
     const readChecksum = (): string => ((isChecksumUsed = true), checksum);
@@ -129,7 +131,7 @@ export class Outputs {
       const text =
         'template' in file
           ? await this.#render(this.#templates.get(file.path)!, release, checksum, used, signal)
-          : formatValues(release.values, file.format, env);
+          : formatValues(release.values, file.format, env, spellingsIn(release));
       const content = { path: file.path, bytes: Buffer.from(text), ...fileOwner };
       const closed = fileMode === undefined ? await closedModeOf(content, release) : undefined;
       if (closed !== undefined) this.#closedModes.set(file.path, closed);
@@ -147,7 +149,11 @@ export class Outputs {
     signal: AbortSignal,
   ): Promise<string> {
     const { templateValue } = this.#engine!;
-    const data = { config: templateValue(release.values), documents: templateValue(release.documents) };
+    const data = {
+      config: templateValue(release.values, spellingsIn(release)),
+      documents: templateValue(release.documents),
+    };
+    const typeOfText = textTypesIn(release);
     for (;;) {
       const missing = new Set<Subject>();
       const lookup = (kind: 'services' | 'groups', placeholder: object): object =>
@@ -159,14 +165,14 @@ export class Outputs {
           return templateValue(value ?? placeholder);
         });
       try {
-        const text = template({
+        const write = template({
           ...data,
           // Liquid calls a function when it reads it.
           checksum,
           services: lookup('services', []),
           groups: lookup('groups', { active: null }),
         });
-        if (missing.size === 0) return text;
+        if (missing.size === 0) return await write(typeOfText);
       } catch (error) {
         if (missing.size === 0) throw error;
       }

@@ -25,14 +25,15 @@ const FILTERS = [
 /** The parts of this password are too short to be recognized by themselves. */
 const PASSWORD = `Kp4&v8R<tWx'2mQ"z9é=Lr7:Bn5`;
 const release = { revision: '1.0', values: { password: PASSWORD }, documents: {} };
-const render = (filters: string): string => parseTemplate(`{{ password | ${filters} }}`, 'test')(release.values);
+const render = (filters: string): Promise<string> =>
+  parseTemplate(`{{ password | ${filters} }}`, 'test')(release.values)(() => 'string');
 
-it.each(FILTERS)('masks a secret that has passed the filter %s', (filter) => {
-  expect(withoutSecrets(`bad line: ${render(filter)}`, release)).toMatch(/^bad line: ["']?\*\*\*["']?$/);
+it.each(FILTERS)('masks a secret that has passed the filter %s', async (filter) => {
+  expect(withoutSecrets(`bad line: ${await render(filter)}`, release)).toMatch(/^bad line: ["']?\*\*\*["']?$/);
 });
 
-it.each(['', 'u:', 'us:', 'use:'])('masks a secret in base64 after "%s"', (prefix) => {
-  expect(withoutSecrets(render(`prepend: "${prefix}" | base64_encode`), release)).toMatch(/^.{0,6}\*\*\*.{0,3}$/);
+it.each(['', 'u:', 'us:', 'use:'])('masks a secret in base64 after "%s"', async (prefix) => {
+  expect(withoutSecrets(await render(`prepend: "${prefix}" | base64_encode`), release)).toMatch(/^.{0,6}\*\*\*.{0,3}$/);
 });
 
 it('writes the keys of a properties file with their leading dots', () => {

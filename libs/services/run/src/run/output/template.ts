@@ -1,8 +1,10 @@
+import type { Spellings } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
 import {
   AssignTag,
   CaptureTag,
   type Context,
+  Drop,
   Liquid,
   Output,
   type Template as Part,
@@ -13,7 +15,10 @@ import {
 import type { ListedInstance } from './discovery.js';
 import { DOTENV_DIALECTS, dotenvValue } from './dotenv-value.js';
 import { nginxString, propertiesText, shellWord } from './escaping.js';
-import { escaperFor } from './auto-escape.js';
+import { fillHoles, type Hole, type Piece } from './fill-holes.js';
+import type { Leaf } from './leaves.js';
+import { NO_SPELLINGS, textAt } from './source-facts.js';
+import { syntaxOf } from './syntaxes.js';
 
 /** A template controls loops, and a release their length. */
 const RENDER_MS_MAX = 10_000;
@@ -25,10 +30,35 @@ const NULL_FILTERS = ['default', 'json'];
 const ESCAPES = { shell: shellWord, nginx: nginxString, properties: propertiesText };
 /** After these filters, a value is written as it is. */
 const FINAL_FILTERS = [...Object.keys(ESCAPES), 'dotenv', 'json', 'escape', 'escape_once', 'xml_escape', 'raw'];
-const MARKUP = /\{\{.*?\}\}|\{%.*?%\}/g;
+/** These filters name the syntax of a URL, but leave the quotes of the file to its parser, if there is one. */
+const URL_FILTERS = ['url_encode', 'cgi_escape'];
+/** Liquid renders one text, so a hole travels through it as its number between two of these. A template cannot have this character. */
+const HOLE = '\0';
 
-/** Renders with these variables. @throws Error with the file, the line and the cause */
-export type Template = (variables: object) => string;
+/**
+ * Renders with these variables, and returns the function that writes the values into the file's syntax.
+ * Both throw an Error with the file, the line and the cause.
+ */
+export type Template = (variables: object) => (typeOfText: (text: string) => Hole['type']) => Promise<string>;
+
+/** A number that keeps its spelling, such as the version `1.0`, when it is written. */
+class SpelledNumber extends Drop {
+  constructor(readonly text: string) {
+    super();
+  }
+
+  override valueOf(): number {
+    return Number(this.text);
+  }
+
+  override toString(): string {
+    return this.text;
+  }
+
+  toJSON(): number {
+    return this.valueOf();
+  }
+}
 
 /** Liquid lets `assign` pass a missing key on, which a filter would turn into an empty string. */
 class StrictAssignTag extends AssignTag {
@@ -77,54 +107,89 @@ liquid.registerFilter('with_metadata', (instances: unknown, key: string, value: 
 
 /** `target` is the path of the rendered file, whose name tells its format. @throws Error with the file, the line and the cause */
 export function parseTemplate(text: string, file: string, target = ''): Template {
+  const fail = (cause: unknown): never => {
+    throw new Error(`${file}: ${messageOf(cause)}`, { cause });
+  };
   const inFile = <T>(run: () => T): T => {
     try {
       return run();
     } catch (cause) {
-      throw new Error(`${file}: ${messageOf(cause)}`, { cause });
+      return fail(cause);
     }
   };
   const parsed = inFile(() => liquid.parse(text));
-  escapeOutputs(parsed, text, target);
-  return (variables) => inFile(() => liquid.renderSync(parsed, variables) as string);
+  const syntax = syntaxOf(target);
+  let written: Written[] = [];
+  const finalFilters = syntax === undefined ? [...FINAL_FILTERS, ...URL_FILTERS] : FINAL_FILTERS;
+  divertOutputs(parsed, finalFilters, (each) => HOLE + String(written.push(each) - 1) + HOLE);
+  return (variables) => {
+    const all: Written[] = (written = []);
+    const rendered = inFile(() => liquid.renderSync(parsed, variables) as string);
+    return (typeOfText) => {
+      const pieces = rendered.split(HOLE).map((part, i): Piece => {
+        if (i % 2 === 0) return part;
+        const { origin, text: value } = all[Number(part)]!;
+        return origin === undefined ? value : { origin, text: value, type: typeOfText(value) };
+      });
+      return fillHoles(pieces, syntax, target).catch(fail);
+    };
+  };
 }
 
-/** Makes each output escape its value, unless the template does. What a `capture` collects is escaped where it is written. */
-function escapeOutputs(parts: Iterable<Part>, text: string, target: string): void {
+/** What an output tag has written. Without `origin`, the text belongs to the file's own syntax. */
+interface Written {
+  readonly text: string;
+  readonly origin?: string;
+}
+
+/** Makes each output hand its value to `keep`, and write what that returns. What a `capture` collects is a value where it is written. */
+function divertOutputs(parts: Iterable<Part>, finalFilters: readonly string[], keep: (one: Written) => string): void {
   for (const part of parts) {
     if (part instanceof CaptureTag) continue;
     if (!(part instanceof Output)) {
-      escapeOutputs(toValueSync<Part[]>(part.children?.(false, true) ?? []), text, target);
-    } else if (!part.value.filters.some(({ name }) => FINAL_FILTERS.includes(name))) {
-      const { begin, end } = part.token;
-      const sides = [text.slice(text.lastIndexOf('\n', begin) + 1, begin), text.slice(end).split('\n', 1)[0]!];
-      const [before = '', after = ''] = sides.map((side) =>
-        side.replaceAll(MARKUP, (all) => (all[1] === '{' ? 'x' : '')),
-      );
-      // Liquid has appended `textOf` to the template's own filters.
-      const last = part.value.filters.at(-2);
-      if (last?.name === 'join') {
-        // The separator belongs to the template, so only the items are escaped, each as a part of a longer text.
-        const escape = escaperFor(target, { before, after: before.trim() === '' ? after : `x${after}` });
-        const handler = (items: unknown, separator = ' '): string =>
-          [present(items)]
-            .flat()
-            .map((item) => escape(String(toValue(present(item))), typeof item === 'string'))
-            .join(separator);
-        Object.assign(last, { handler });
-        continue;
-      }
-      const escape = escaperFor(target, { before, after });
-      const render = part.render.bind(part);
-      // The value must reach the escape with its type.
-      part.value.filters.pop();
-      part.render = (context, emitter) =>
-        render(context, {
-          buffer: '',
-          write: (value) => emitter.write(escape(textOf(value), typeof value === 'string')),
-        });
+      divertOutputs(toValueSync<Part[]>(part.children?.(false, true) ?? []), finalFilters, keep);
+      continue;
     }
+    const { filters } = part.value;
+    // Liquid has appended `textOf` to the template's own filters, but the value must arrive here with its type.
+    filters.pop();
+    const isFinal = filters.some(({ name }) => finalFilters.includes(name)) || isWholeDocument(part);
+    const origin = `line ${part.token.getPosition()[0]}: ${part.token.getText()}`;
+    const keepValue = (value: unknown): string =>
+      keep(
+        typeof toValue(value) === 'string' && !isFinal
+          ? { text: textOf(value), origin }
+          : { text: withoutExponent(value) },
+      );
+    const last = filters.at(-1);
+    const isJoined = last?.name === 'join' && !isFinal;
+    // The separator belongs to the template, so only the items are values.
+    const join = (items: unknown, separator = ' '): string =>
+      [present(items)]
+        .flat()
+        .map((item) =>
+          keepValue(typeof item === 'object' && !(item instanceof SpelledNumber) ? String(present(item)) : item),
+        )
+        .join(keep({ text: separator }));
+    if (isJoined) Object.assign(last, { handler: join });
+    part.render = function* (context, emitter): Generator<unknown, void, unknown> {
+      const value: unknown = yield part.value.value(context, false);
+      emitter.write(isJoined ? value : keepValue(value));
+    };
   }
+}
+
+/** A text document that stands alone on its line is a part of the file, such as further directives. */
+function isWholeDocument({ token: { begin, content, end, input } }: Output): boolean {
+  const rest = input.slice(input.lastIndexOf('\n', begin) + 1, begin) + input.slice(end).split('\n', 1)[0]!;
+  return /^documents(?:\.[\w-]+|\[[^\]]+\])$/.test(content.trim()) && rest.trim() === '';
+}
+
+/** YAML 1.1 reads `1e-7` as a string, and many other formats have no exponent at all. */
+function withoutExponent(value: unknown): string {
+  const text = textOf(value);
+  if (typeof value !== 'number' || !text.includes('e')) return text;
+  return value.toLocaleString('en-US', { useGrouping: false, maximumSignificantDigits: 17 });
 }
 
 function instancesIn(value: unknown): readonly ListedInstance[] {
@@ -133,10 +198,14 @@ function instancesIn(value: unknown): readonly ListedInstance[] {
 }
 
 /** A copy of a tree for Liquid to read. */
-export function templateValue(value: unknown): unknown {
+export function templateValue(value: unknown, spellings: Spellings = NO_SPELLINGS, path: Leaf['path'] = []): unknown {
+  if (typeof value === 'number') {
+    const text = textAt(spellings, { path, value });
+    return text === String(value) ? value : new SpelledNumber(text);
+  }
   if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map(templateValue);
-  return templateMap(Object.entries(value).map(([key, item]) => [key, templateValue(item)]));
+  if (Array.isArray(value)) return value.map((item, index) => templateValue(item, spellings, [...path, index]));
+  return templateMap(Object.entries(value).map(([key, item]) => [key, templateValue(item, spellings, [...path, key])]));
 }
 
 /**
@@ -169,8 +238,8 @@ function present(value: unknown): unknown {
 }
 
 function textOf(output: unknown): string {
+  if (output instanceof SpelledNumber) return output.text;
   const value: unknown = toValue(present(output));
   if (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') return String(value);
-
   throw new Error('the value is a list or a map; use "join", "json" or "for"');
 }
