@@ -1840,6 +1840,10 @@ export interface components {
         readonly format: 'json' | 'yaml' | 'properties' | 'text';
         readonly content: string;
         readonly value: unknown;
+        readonly inheritedSpellings?: {
+          readonly values: { readonly [key: string]: string };
+          readonly keys: readonly string[];
+        };
       }[];
     };
     readonly EncryptedContent: { readonly content: string; readonly warnings?: readonly string[] };
