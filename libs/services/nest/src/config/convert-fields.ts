@@ -1,6 +1,14 @@
-import { getMetadataStorage, ValidationTypes } from 'class-validator';
+import { getMetadataStorage, validate, ValidationTypes } from 'class-validator';
 import type { ConfigIssue } from '@corral/sdk/internal';
 import { convert, type ScalarType, scalarTypeOf, typeFault, typeOfValue } from './declared-type.js';
+
+type Fields = Record<string, unknown>;
+
+interface Rule {
+  readonly propertyName: string;
+  readonly type: string;
+  readonly name?: string;
+}
 
 const TYPES_OF_VALIDATORS: Readonly<Record<string, ScalarType>> = {
   isBoolean: 'boolean',
@@ -12,63 +20,89 @@ const TYPES_OF_VALIDATORS: Readonly<Record<string, ScalarType>> = {
  * Converts strings in the boolean and number fields of a configuration instance, also in nested instances. It runs after
  * class-transformer, so a `@Transform` still gets the value as it was published. Returns the fields that it cannot convert.
  */
-export function convertFields(instance: object, plain: unknown, above: string): ConfigIssue[] {
-  const fields = instance as Record<string, unknown>;
-  return Object.keys(fields).flatMap((name): ConfigIssue[] => {
+export async function convertFields(instance: object, plain: unknown, above: string): Promise<ConfigIssue[]> {
+  const issues: ConfigIssue[] = [];
+  for (const name of Object.keys(instance)) {
     const path = above === '' ? name : `${above}.${name}`;
-    const published = (plain as Record<string, unknown> | null | undefined)?.[name];
-    const fault = faultByDefault(instance, name);
-    if (fault !== undefined) return [{ path, message: fault }];
-    const [value, type] = [fields[name], typeOfField(instance, name)];
-    if (type === undefined || type === 'string') {
-      return typeof value === 'object' && value !== null ? convertFields(value, published, path) : [];
-    }
-    if (Array.isArray(value)) {
-      fields[name] = value.map((item: unknown) => (typeof item === 'string' ? (convert(item, type) ?? item) : item));
-      return [];
-    }
-    // `@Type(() => Boolean)` makes true of every string but the empty one.
-    if (value === true && typeof published === 'string' && convert(published, type) === false) fields[name] = false;
-    if (typeof value !== 'string') return [];
-    const message = takesSeveralTypes(instance, name) ? undefined : typeFault(value, type);
-    fields[name] = convert(value, type) ?? value;
-    return message === undefined ? [] : [{ path, message }];
-  });
+    const published = (plain as Fields | null | undefined)?.[name];
+    const message = await convertField(instance as Fields, name, published);
+    const value = (instance as Fields)[name];
+    if (message !== undefined) issues.push({ path, message });
+    else if (typeof value === 'object' && value !== null) issues.push(...(await convertFields(value, published, path)));
+  }
+  return issues;
 }
 
-/** Whether `@Allow()` is on a field whose annotation names no single type. */
-export const takesSeveralTypes = (instance: object, name: string): boolean =>
-  scalarTypeOf(Reflect.getMetadata('design:type', instance, name)) === undefined &&
-  rulesOf(instance).some(({ propertyName, type }) => propertyName === name && type === ValidationTypes.WHITELIST);
+/** The annotation decides first, then the validators, and only without any the default. Returns what is wrong with the value. */
+async function convertField(fields: Fields, name: string, published: unknown): Promise<string | undefined> {
+  const rules = rulesOf(fields).filter(({ propertyName }) => propertyName === name);
+  const fault = rules.length === 0 ? faultByDefault(fields, name) : undefined;
+  if (fault !== undefined) return fault;
+  // For a union, or without an annotation, TypeScript emits `Object`.
+  const annotated = scalarTypeOf(Reflect.getMetadata('design:type', fields, name));
+  if (annotated !== undefined) return convertTo(annotated, fields, name, published);
+  const validated = rules.map((rule) => TYPES_OF_VALIDATORS[rule.name ?? '']).find((type) => type !== undefined);
+  const byDefault = typeOfValue(defaultOf(fields, name));
+  if (validated === undefined && !rules.some(judgesValue)) {
+    const message = byDefault && convertTo(byDefault, fields, name, published);
+    return rules.some(({ type }) => type === ValidationTypes.WHITELIST) ? undefined : message;
+  }
+  if (validated !== undefined) convertTo(validated, fields, name, published);
+  else await convertUntilAccepted(fields, name, published);
+  return undefined;
+}
 
-const rulesOf = ({ constructor }: object): { propertyName: string; type: string; name?: string }[] =>
+/** `@IsOptional()`, `@Allow()`, `@IsDefined()` and `@IsNotEmpty()` accept the string `false` without saying that it is meant as one. */
+const judgesValue = ({ name, type }: Rule): boolean =>
+  type === ValidationTypes.CUSTOM_VALIDATION && name !== 'isNotEmpty' && name !== 'isDefined';
+
+function convertTo(type: ScalarType, fields: Fields, name: string, published: unknown): string | undefined {
+  const value = fields[name];
+  if (type === 'string') return undefined;
+  if (Array.isArray(value))
+    fields[name] = value.map((item: unknown) => (typeof item === 'string' ? (convert(item, type) ?? item) : item));
+  // `@Type(() => Boolean)` makes true of every string but the empty one.
+  if (value === true && typeof published === 'string' && convert(published, type) === false) fields[name] = false;
+  if (typeof value !== 'string') return undefined;
+  fields[name] = convert(value, type) ?? value;
+  return typeFault(value, type);
+}
+
+/** Keeps a value that the field's validators accept. Properties and variables have only strings, so a refused string may mean another type. */
+async function convertUntilAccepted(fields: Fields, name: string, published: unknown): Promise<void> {
+  const value = fields[name];
+  if (value === true) convertTo('boolean', fields, name, published);
+  if (typeof value !== 'string') return;
+  const others = [convert(value, 'number'), convert(value, 'boolean')].filter((each) => each !== undefined);
+  for (const candidate of others.length === 0 ? [] : [value, ...others]) {
+    fields[name] = candidate;
+    if ((await validate(fields)).every(({ property }) => property !== name)) return;
+  }
+  // The validators' message is most useful for the type that they are closest to, as with a number above its `@Max`.
+  fields[name] = others[0] ?? value;
+}
+
+const rulesOf = ({ constructor }: object): Rule[] =>
   typeof constructor === 'function'
     ? getMetadataStorage().getTargetValidationMetadatas(constructor, '', false, false)
     : [];
 
 /** Only a configuration class is constructed again, and not that of a value, such as a `URL`. */
 const defaultOf = (instance: object, name: string): unknown =>
-  rulesOf(instance).length > 0 ? new (instance.constructor as new () => Record<string, unknown>)()[name] : undefined;
+  rulesOf(instance).length > 0 ? new (instance.constructor as new () => Fields)()[name] : undefined;
 
 /** Gives a field without a validator the type of its default, and says why if its value cannot have that. */
-function faultByDefault(instance: object, name: string): string | undefined {
-  if (rulesOf(instance).some(({ propertyName }) => propertyName === name)) return undefined;
-  const [fields, byDefault] = [instance as Record<string, unknown>, defaultOf(instance, name)];
-  const [value, type] = [fields[name], typeOfValue(byDefault)];
+function faultByDefault(fields: Fields, name: string): string | undefined {
+  const byDefault = defaultOf(fields, name);
+  const value = fields[name];
+  const type = typeOfValue(byDefault);
   if (byDefault == null || value == null) return undefined;
   if (Array.isArray(byDefault)) return Array.isArray(value) ? undefined : 'must be a list';
   if (typeof byDefault === 'object') return typeof value === 'object' ? undefined : 'must be a section';
   // No document can hold a function or a bigint, so such a default says nothing about the published value.
   if (type === undefined) return undefined;
+  // The field may take a string or false, and the string "false" would count as true.
+  if (type === 'string' && value === false) return 'must be a string, unless a validator or @Allow() accepts false';
   fields[name] = convert(value, type) ?? value;
   return typeFault(value, type);
-}
-
-/** By the annotation, or else by the validators. Without an annotation TypeScript emits `Object`, even if there is a default. */
-function typeOfField(instance: object, name: string): ScalarType | undefined {
-  const annotated = scalarTypeOf(Reflect.getMetadata('design:type', instance, name));
-  if (annotated !== undefined) return annotated;
-  const rules = rulesOf(instance).filter(({ propertyName }) => propertyName === name);
-  const validated = rules.map((rule) => TYPES_OF_VALIDATORS[rule.name ?? '']).find((type) => type !== undefined);
-  return validated ?? typeOfValue(defaultOf(instance, name));
 }

@@ -1,11 +1,12 @@
 import 'reflect-metadata';
 import { describe, expect, it } from '@jest/globals';
 import { Type } from 'class-transformer';
-import { IsInt, IsString, Max, Min, registerDecorator, ValidateNested } from 'class-validator';
+import { keysOfSchema } from '@corral/sdk/internal';
+import { IsIn, IsInt, IsOptional, IsString, Max, Min, ValidateNested, registerDecorator } from 'class-validator';
 import { LiveConfigService } from './live-config.service.js';
 import { FakeConfigSource } from './config-source.fake.js';
 import { ConfigClass, typedConfig } from './typed-config.js';
-import { checkDecorators } from './validate-typed.js';
+import { checkDecorators, keySchemaOfClass } from './validate-typed.js';
 import { TypedConfigs } from './typed-configs.js';
 import { typedConfigView } from './typed-config-view.js';
 
@@ -143,6 +144,26 @@ describe('a configuration class', () => {
     expect(await source.publish({ a: { name: {}, isOn: 'maybe', hosts: 'b', pool: 2 } })).toBe(
       'a.name: must be a string; a.isOn: must be true or false; a.hosts: must be a list; a.pool: must be a section',
     );
+  });
+
+  it('keeps a value that its validators accept, whatever its default is, and declares only what they state', async () => {
+    class Mixed {
+      @IsIn([1, 2, 'auto']) workers: unknown = 1;
+      @IsIn([false, 'include']) credentials: unknown = 'include';
+      @IsIn(['1', '2']) tier: unknown = '1';
+      @Max(9) size: unknown = 1;
+      @IsOptional() isOn: unknown = true;
+      label = 'a';
+    }
+    const declared = typedConfig('a', Mixed);
+    const typed = new TypedConfigs([declared]);
+    const source = await FakeConfigSource.begin({ a: { workers: 'auto', credentials: false, tier: '2' } }, typed);
+    expect(typed.of(source.current, declared)).toMatchObject({ workers: 'auto', credentials: false, tier: '2' });
+    await source.publish({ a: { workers: '2', credentials: 'false', size: '5', isOn: 'false' } });
+    expect(typed.of(source.current, declared)).toMatchObject({ workers: 2, credentials: false, size: 5, isOn: false });
+    expect(await source.publish({ a: { label: false } })).toContain('a.label: must be a string');
+    const types = keysOfSchema(keySchemaOfClass(Mixed), '').flatMap(({ name, type }) => (type ? { name, type } : []));
+    expect(types).toEqual([{ name: 'tier', type: 'string' }]);
   });
 
   it('must be declared before it is read', async () => {

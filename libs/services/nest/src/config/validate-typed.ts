@@ -2,8 +2,8 @@ import { type ConfigIssue, ConfigUsageError, type KeySchema } from '@corral/sdk/
 import type { Type } from '@nestjs/common';
 import { plainToInstance } from 'class-transformer';
 import { getMetadataStorage, validate, type ValidationError } from 'class-validator';
-import { convertFields, takesSeveralTypes } from './convert-fields.js';
-import { scalarTypeOf, typeOfValue } from './declared-type.js';
+import { convertFields } from './convert-fields.js';
+import { scalarTypeOf } from './declared-type.js';
 import type { TypedConfig } from './typed-config.js';
 
 /** An instance of the class, or why there is none. */
@@ -20,7 +20,7 @@ export async function validateTyped<T extends object>(declared: TypedConfig<T>, 
   }
   // Copied, because class-transformer keeps references into the snapshot, which is shared.
   const instance = plainToInstance(declared.type, structuredClone(plain), { exposeDefaultValues: true });
-  const unconverted = convertFields(instance, plain, declared.path);
+  const unconverted = await convertFields(instance, plain, declared.path);
   const errors = await validate(instance, { forbidUnknownValues: true });
   const issues = errors.flatMap((error) => issuesOf(error, declared.path));
   issues.push(...unconverted.filter(({ path }) => !issues.some((issue) => issue.path === path)));
@@ -60,8 +60,15 @@ function deepFreeze<T>(value: T): T {
   return value;
 }
 
+/** These validators accept only strings, of which some look like numbers or booleans. */
+const OF_STRINGS = (
+  'matches isLength minLength maxLength isNumberString isBooleanString isPort isAlphanumeric isHexadecimal isHexColor ' +
+  'isDecimal isPostalCode isPhoneNumber isJson'
+).split(' ');
+
 /** What the validators of class-validator say about a key, by their names. */
 const RULES: Readonly<Record<string, (constraint: never) => KeySchema>> = {
+  ...Object.fromEntries(OF_STRINGS.map((name) => [name, () => ({ type: 'string' })])),
   isBoolean: () => ({ type: 'boolean' }),
   isInt: () => ({ type: 'integer' }),
   isNumber: () => ({ type: 'number' }),
@@ -69,14 +76,19 @@ const RULES: Readonly<Record<string, (constraint: never) => KeySchema>> = {
   isArray: () => ({ type: 'array' }),
   min: (minimum: number) => ({ minimum }),
   max: (maximum: number) => ({ maximum }),
-  isIn: (values: readonly unknown[]) => ({ enum: values }),
+  isIn: (values: readonly unknown[]) => choiceOf(values),
   // TypeScript maps the numbers of an enum back to their names.
-  isEnum: (entity: Record<string, unknown>) => ({
-    enum: Object.entries(entity).flatMap(([key, value]) =>
-      Array.isArray(entity) || !/^\d+$/u.test(key) ? [value] : [],
+  isEnum: (entity: Record<string, unknown>) =>
+    choiceOf(
+      Object.entries(entity).flatMap(([key, value]) => (Array.isArray(entity) || !/^\d+$/u.test(key) ? [value] : [])),
     ),
-  }),
 };
+
+/** `keysOfSchema` drops the type if the choices have several. */
+const choiceOf = (values: readonly unknown[]): KeySchema => ({
+  enum: values,
+  type: typeof values.find((each) => each !== null),
+});
 
 const rulesOf = (type: Type): ReturnType<ReturnType<typeof getMetadataStorage>['getTargetValidationMetadatas']> =>
   getMetadataStorage().getTargetValidationMetadatas(type, '', false, false);
@@ -99,9 +111,8 @@ export function keySchemaOfClass(type: Type<object>, above: readonly Type[] = []
       const section = keySchemaOfClass(nested as Type<object>, [...above, type]);
       return { ...known, ...section, ...(mayBeSubclass && { additionalProperties: true }) };
     }
-    const byDefault = takesSeveralTypes(defaults, name) ? undefined : typeOfValue(value);
     const said = own.map((rule) => RULES[rule.name ?? '']?.(rule.constraints?.[0] as never));
-    return Object.assign({ ...known, type: scalarTypeOf(annotated) ?? byDefault }, ...said) as KeySchema;
+    return Object.assign({ ...known, type: scalarTypeOf(annotated) }, ...said) as KeySchema;
   };
   const names = new Set([...Object.keys(defaults), ...rules.map(({ propertyName }) => propertyName)]);
   const properties = Object.fromEntries([...names].map((name) => [name, fieldOf(name)]));
