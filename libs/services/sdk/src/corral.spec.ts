@@ -51,6 +51,23 @@ it('types a release by its schema, and keeps the values when the schema or a han
   expect([config.current, seen]).toEqual([{ pool: { size: 3 } }, [3, 7, 3]]);
 });
 
+it('does not start on a mistyped scope or profile, but on a new one', async () => {
+  await kit.publish('shop/pricing', { db: 'dev' });
+  await kit.publish('shop/pricing', { db: 'prod' }, { profile: 'production' });
+  for (const scope of ['shop/pricng', 'shpo/pricing'])
+    await expect(corral.config(scope)).rejects.toThrow('misspelling of shop/pricing');
+  await expect(corral.config('shop/pricing', { profiles: ['Production'] })).rejects.toThrow('of production');
+  expect((await corral.config('shop/pricing-eu')).current).toEqual({});
+  expect((await corral.config('shop/pricing', { profiles: ['staging'] })).current).toEqual({ db: 'dev' });
+});
+
+it('takes its profiles from CORRAL_PROFILES, unless they belong to another application', async () => {
+  for (const scope of ['shop/web', 'shop/mail']) await kit.publish(scope, { vat: 19 }, { profile: 'eu' });
+  jest.replaceProperty(process, 'env', { ...process.env, CORRAL_CONFIG: 'shop/web', CORRAL_PROFILES: 'eu' });
+  expect((await corral.config('shop/web')).current).toEqual({ vat: 19 });
+  expect((await corral.config('shop/mail')).current).toEqual({});
+});
+
 async function withVariables() {
   jest.replaceProperty(process, 'env', { ...process.env, CORRAL_CONFIG: 'shop/web' });
   setLoadedVariables({ values: { DB_PORT: '1' }, own: { PORT: '8080' } });

@@ -51,3 +51,4 @@ export * from './variables/config-of-environment.js';
 export * from './variables/loaded-variables.js';
 export * from './variables/variables.js';
 export { Environment } from './variables/variables.js';
+export { checkNamesAreMeant } from './config/mistyped-names.js';

@@ -182,15 +182,20 @@ describe.each<Way>(['platform', 'session'])('declared keys, with a %s', (way) =>
     await close();
   });
 
-  it.each(['injects', 'gets'])('call nothing unread beside a replica that %s the service', async (how) => {
-    @Injectable()
-    class Reader {
-      constructor(readonly config: corral.LiveConfigService) {}
-    }
-    const replicas = [await replica(Limits), await replica(Limits, how === 'injects' ? [Reader] : [])];
-    if (how === 'gets') replicas[1]!.app.get(corral.LiveConfigService).get('other');
-    await two.stage.sleep(2000);
-    expect(await set('limits.amontMax', '5')).toContain('is applied by 2 of 2');
-    for (const { close } of replicas) await close();
-  });
+  it.each(['injects', 'gets'])(
+    'refuse only near misses in their sections beside a replica that %s the service',
+    async (how) => {
+      @Injectable()
+      class Reader {
+        constructor(readonly config: corral.LiveConfigService) {}
+      }
+      const replicas = [await replica(Limits), await replica(Limits, how === 'injects' ? [Reader] : [])];
+      if (how === 'gets') replicas[1]!.app.get(corral.LiveConfigService).get('other');
+      await two.stage.sleep(2000);
+      expect(await set('limits.amontMax', '5')).toContain('write limits.amountMax');
+      for (const name of ['limits.amountMin', 'LIMITS_AMOUNT_MAX'])
+        expect(await set(name, '5')).toContain('is applied by 2 of 2');
+      for (const { close } of replicas) await close();
+    },
+  );
 });

@@ -13,6 +13,7 @@ import {
   runsGunicorn,
   type Timing,
 } from '@corral/run';
+import { profilesOfEnvironment } from '@corral/sdk/internal';
 import { isGuest } from '@corral/sdk/internal';
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -195,13 +196,19 @@ function checkOf(flags: RunFlags, registered: string, untilAccepted = false): Pr
   return check === 'grpc' ? grpcProbe(target) : httpProbe({ ...target, path: check });
 }
 
-function configOf({ config, label, profile = [] }: RunFlags, instanceId: string): ConfigSpec | undefined {
+function configOf({ config, label, profile }: RunFlags, instanceId: string): ConfigSpec | undefined {
   if (config === undefined) return undefined;
   const [, namespace, application] = /^([^/]+)\/([^/]+)$/.exec(config) ?? [];
   if (namespace === undefined || application === undefined) {
     throw new UsageError(`--config must be NAMESPACE/APPLICATION, such as shop/billing, not ${JSON.stringify(config)}`);
   }
-  return { namespace, application, profiles: profile, labels: pairsOf('--label', label), instanceId };
+  return {
+    namespace,
+    application,
+    profiles: profile ?? profilesOfEnvironment(config),
+    labels: pairsOf('--label', label),
+    instanceId,
+  };
 }
 
 /** By default, Kubernetes waits 30 s before it kills a process, and systemd 90 s. */

@@ -10,13 +10,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { rewriteSecrets } from '../records/offload.js';
 import type { Supply } from '../records/record.js';
+import { Pace, workOf } from '../values/background/pace.js';
 import type { TimeBudget } from '../values/background/run-in-background.js';
 import type { SourceFormat } from '../values/documents.js';
 import { overridesDocument } from '../values/effective.js';
 import { type EncryptableDocument, hasEncryptedValues } from '../values/encryption/encrypted-document.js';
 import { isEncrypted } from '../values/encryption/encrypted-value.js';
 import { InvalidInputError } from '../values/errors.js';
-import { type DeclaredKeys, unreadInWords } from '../values/keys/declared-keys.js';
+import { DeclaredKeys, unreadInWords } from '../values/keys/declared-keys.js';
 import { byId, describeScope, documentId, type Scope } from '../values/names.js';
 import { type ConfigValue, leavesOf } from '../values/tree.js';
 import { applyChanges, type Draft, prepareChanges, type PreparedChange, withSchemas } from './draft.js';
@@ -25,8 +26,9 @@ import { keepSecrets } from './keep-secrets.js';
 import { KeyReader, reveal } from './key-reader.js';
 import { type MergedFile, mergeFile } from './merge-file.js';
 import { isSameValue, isSecret } from './merge-keys.js';
+import { checkKeysAreMeant } from './misspelt-keys.js';
 import { planProposed } from './rebase.js';
-import { checkEditIsMeant, checkEffect, checkKeepsFiles, checkSpelling, type Surroundings } from './refusals.js';
+import { checkEditsAreMeant, checkEffect, checkKeepsFiles, checkSpelling, type Surroundings } from './refusals.js';
 import { resolveEdits } from './resolve-edits.js';
 import { valuesOf } from './restore-keys.js';
 import { unlessUnreadable } from './secret-holders.js';
@@ -93,8 +95,6 @@ async function planChange(change: Change, state: State, budget: TimeBudget): Pro
     ...wanted.flatMap((each) => (each.entry === undefined ? [] : each.warnings)),
     ...(edited?.warnings ?? []),
   ];
-  // An author who also removes keys may be changing their spelling, and the search takes too long for a long list of edits.
-  const isSearched = edits.length <= SEARCHES_MAX && !edits.some(({ unset }) => unset === true);
   const own = laidOver(supplied, wanted);
   const around = {
     before,
@@ -106,16 +106,25 @@ async function planChange(change: Change, state: State, budget: TimeBudget): Pro
   };
   if (source?.isFolder === true && !force)
     await checkOrderIsStated([...own.values()], new Set(merged!.news.map(({ id }) => id)), state);
-  for (const [i, edit] of (force ? [] : edits).entries()) {
-    const isNewKey = edited!.replaced[i]!.length === 0 && !state.declared.byName.has(edit.name);
-    if (edit.unset !== true) await checkEditIsMeant(edit, isNewKey && isSearched, around);
+  if (!force) {
+    const isNewKey = (i: number): boolean =>
+      edited!.replaced[i]!.length === 0 && !state.declared.byName.has(edits[i]!.name);
+    await checkEditsAreMeant(edits, isNewKey, around);
+    // One team's declaration must not block another team's release of the defaults.
+    const declared = scope.application === undefined ? DeclaredKeys.NONE : state.declared;
+    await checkKeysAreMeant(
+      changes.flatMap((each) => (each.entry === undefined ? [] : each.stored)),
+      around,
+      declared,
+      budget,
+    );
   }
+  const pace = new Pace();
   for (const each of changes) {
     if (each.entry === undefined) continue;
+    await pace.before(workOf(each.stored.format, each.stored.content));
     if (!force) warnings.push(...(await checkEffect(each.stored, around)));
-    warnings.push(
-      ...(await checkReaders(each.stored, around, state.declared, !force && scope.application !== undefined)),
-    );
+    warnings.push(...(await findUnreadKeys(each.stored, around, state.declared)));
     const copies = await findSecretCopies(each.stored, around);
     // The next file of a pipeline may replace the copy, so only an edit is refused.
     if (edited && !force && copies.length > 0)
@@ -285,35 +294,16 @@ async function findSecretCopies(
   return [...(await copiesIn(stronger, scope)), ...ofApplications];
 }
 
-/** The search for a similar name is slow, so a file with more new keys than this has only the first ones checked. */
-const SEARCHES_MAX = 200;
-
-/**
- * Refuses a new key that nobody reads and that looks like a misspelling of a declared one. Other unread keys get a note, because
- * configuration often precedes its code. The defaults of a namespace are never refused, because one team's declaration must not block
- * another team's release.
- * @throws InvalidInputError
- */
-async function checkReaders(
+/** Notes the changed keys that nobody reads. They are released, because configuration often precedes its code. */
+async function findUnreadKeys(
   document: EncryptableDocument,
-  { authored, before, edited, reader }: Surroundings,
+  { before, reader }: Surroundings,
   declared: DeclaredKeys,
-  mayRefuse: boolean,
 ): Promise<string[]> {
   if (!declared.isComplete || document.format === 'text') return [];
-  const id = documentId(document);
-  const changed = await reader.changedKeys(before.get(id), document);
+  const changed = await reader.changedKeys(before.get(documentId(document)), document);
   const unread = changed.map(({ name }) => name).filter((name) => declared.isUnread(name));
-  if (unread.length === 0) return [];
-  const stored = await Promise.all([...before.values()].map((each) => reader.keysOf(each)));
-  // The author of a file that has both names, such as `host` and `hosts`, knows the difference.
-  const written = await reader.keysOf(edited ? undefined : authored.get(id));
-  for (const name of mayRefuse ? unread.slice(0, SEARCHES_MAX) : []) {
-    const meant = stored.some((keys) => keys.has(name)) ? undefined : declared.meantBy(name);
-    if (meant !== undefined && !written.has(meant))
-      throw new InvalidInputError(name, `is read by no running replica; write ${meant}, or pass --force for a new key`);
-  }
-  return [unreadInWords(unread)];
+  return unread.length === 0 ? [] : [unreadInWords(unread)];
 }
 
 /**

@@ -167,6 +167,19 @@ it('refuses a mistyped scope, and creates a new one', async () => {
   await publish('a: 2', { scope: 'shop/carts', force: true });
   const slips = ['biling', 'billling', 'Billing', 'bolling', 'billing-a', 'billing-2', 'mailing'];
   expect(slips.filter((name) => isSlipOf(name, 'billing'))).toEqual(slips.slice(0, 4));
+  const regions = ['shpo-us', 'shopus', 'shop-uk', 'shop-aus', 'shop-su'];
+  expect(regions.filter((name) => isSlipOf(name, 'shop-us'))).toEqual(regions.slice(0, 2));
+});
+
+it('refuses a misspelt flag, also among many, but not a sibling or a file that knows both names', async () => {
+  const many = Array.from({ length: 600 }, (_, i) => `other-${i}: true`).join(', ');
+  await publish(`flags: { inherited: true, ${many} }`, { scope: 'shop' });
+  await publish('flags: { new-checkout: true, coupon: true }');
+  await expect(set('flags.new-chekout', 'false')).rejects.toThrow('write flags.new-checkout');
+  await expect(set('flag.new-checkout', 'false')).rejects.toThrow('write flags.new-checkout');
+  await expect(set('flags.inheritted.state', 'DISABLED')).rejects.toThrow('write flags.inherited');
+  for (const name of ['new-checkout-v2', 'old-checkout', 'inherited']) await set(`flags.${name}`, 'false');
+  await publish('flags: { new-checkout: true, new-checkouts: true, coupons: true }');
 });
 
 it("refuses a rollback over a colleague's emergency, but not over one's own", async () => {

@@ -1,13 +1,14 @@
 /** Refuses the values that would not reach a program as their author means them. Only new values count, so stored ones never block a change. */
 import { isDeepStrictEqual } from 'node:util';
 import { parseInBackground } from '../records/content-cache.js';
+import { Pace } from '../values/background/pace.js';
 import { budgetOf } from '../values/background/run-in-background.js';
 import { overridesDocument, overrideWarning } from '../values/effective.js';
 import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
 import { InvalidInputError } from '../values/errors.js';
 import { hasEmptyShare } from '../values/flags.js';
-import { wordsOf } from '../values/keys/declared-keys.js';
 import { namesQuantity } from '../values/keys/key-names.js';
+import { wordsOf } from '../values/keys/near-misses.js';
 import type { KeyEdit } from '../values/keys/types.js';
 import { documentId, isSlipOf, type Scope } from '../values/names.js';
 import { REMOVE_MARK } from '../values/removals.js';
@@ -91,30 +92,45 @@ export async function checkEffect(document: EncryptableDocument, around: Surroun
 }
 
 /** An edit creates its profile and its key, so a misspelling of either would succeed and reach nobody. @throws InvalidInputError */
-export async function checkEditIsMeant(
-  { name, profile }: KeyEdit,
-  isNewKey: boolean,
+export async function checkEditsAreMeant(
+  edits: readonly KeyEdit[],
+  isNewKey: (index: number) => boolean,
   { before, edited, inherited, reader }: Surroundings,
 ): Promise<void> {
   const documents = [...before.values(), ...inherited];
-  const profiles = [...documents.flatMap((each) => each.profile ?? []), ...(edited?.profilesInUse.flat() ?? [])];
-  const slip = profile !== undefined && !profiles.includes(profile) && profiles.find((each) => isSlipOf(profile, each));
-  if (slip)
-    throw new InvalidInputError(
-      `profile ${profile}`,
-      `is new, and differs by one letter from ${slip}; correct the name, or create it with --force`,
-    );
-  if (!isNewKey) return;
-  const names: string[] = [];
-  for (const each of documents.filter(({ format }) => format !== 'text'))
-    for (const known of (await reader.keysOf(each, !inherited.includes(each))).keys()) names.push(known);
-  // A variable such as LOG_LEVEL has other readers than the live value logLevel.
-  const spellingOf = (each: string): string => (/[a-z]/u.test(each) ? each.split('.').map(wordsOf).join('.') : each);
-  const own = spellingOf(name);
-  const meant = names.includes(name) ? undefined : names.find((each) => spellingOf(each) === own);
-  if (meant !== undefined)
-    throw new InvalidInputError(name, `is a second spelling of a key; write ${meant}, or pass --force for a new key`);
+  const profiles = new Set([
+    ...documents.flatMap((each) => each.profile ?? []),
+    ...(edited?.profilesInUse.flat() ?? []),
+  ]);
+  for (const profile of new Set(edits.flatMap((edit) => (edit.unset === true ? [] : (edit.profile ?? []))))) {
+    const slip = !profiles.has(profile) && [...profiles].find((each) => isSlipOf(profile, each));
+    if (slip)
+      throw new InvalidInputError(
+        `profile ${profile}`,
+        `is new, and differs by one letter from ${slip}; correct the name, or create it with --force`,
+      );
+  }
+  const newNames = edits.filter((_edit, index) => isNewKey(index)).map(({ name }) => name);
+  // An author who also removes keys may be changing their spelling.
+  if (newNames.length === 0 || edits.some(({ unset }) => unset === true)) return;
+  const names = new Set<string>();
+  const bySpelling = new Map<string, string>();
+  const pace = new Pace();
+  for (const each of documents.filter(({ format }) => format !== 'text')) {
+    await pace.forEach((await reader.keysOf(each, !inherited.includes(each))).keys(), (known) => {
+      names.add(known);
+      bySpelling.set(spellingOf(known), known);
+    });
+  }
+  for (const name of newNames) {
+    const meant = names.has(name) ? undefined : bySpelling.get(spellingOf(name));
+    if (meant !== undefined)
+      throw new InvalidInputError(name, `is a second spelling of a key; write ${meant}, or pass --force for a new key`);
+  }
 }
+
+/** A variable such as LOG_LEVEL has other readers than the live value logLevel, so it keeps its spelling. */
+const spellingOf = (name: string): string => (/[a-z]/u.test(name) ? name.split('.').map(wordsOf).join('.') : name);
 
 /** A writer who replaces a document, and keeps no section of a file in it, does not know of that file. @throws InvalidInputError */
 export async function checkKeepsFiles(

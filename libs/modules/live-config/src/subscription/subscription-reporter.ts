@@ -12,6 +12,7 @@ import { RequestCounter } from '../rollout/requests/request-counter.js';
 import { isSignal, JOB_PREFIX } from '../rollout/routes/histogram.js';
 import type { Declaration } from '../values/keys/declaration.js';
 import type { ReleaseSource, SubscriberStatus } from './release-source.js';
+import { renewDeclaration } from './reporting/declaration-renewal.js';
 import {
   currentSnapshot,
   deriveStatus,
@@ -139,6 +140,13 @@ export abstract class SubscriptionReporter<Releases> {
   declare(declaration: Declaration): void {
     const { acknowledge, clock } = this.settings;
     if (!acknowledge) return;
+    if (this.#declaration === undefined)
+      renewDeclaration(
+        clock,
+        () => this.source.isStale,
+        () => this.declare(this.#declaration!),
+        this.closed,
+      );
     this.#declaration = declaration;
     const retries = {
       timers: clock.background,
@@ -148,7 +156,7 @@ export abstract class SubscriptionReporter<Releases> {
     };
     void keepTrying(retries, async () => {
       const id = await this.source.declare(declaration);
-      if (this.#declaration !== declaration) return;
+      if (this.#declaration !== declaration || id === this.#program.declaration) return;
       this.#program = { ...this.#program, declaration: id };
       this.#reportAbilities();
     });

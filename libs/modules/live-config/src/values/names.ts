@@ -136,8 +136,10 @@ export const byId = <Document extends DocumentKey>(documents: readonly Document[
 
 /** Below this length, one letter makes another word, as in `cart` and `card`. */
 const WORD_LENGTH_MIN = 5;
+/** Shorter words are codes, such as `us`, `aus`, `se` and `es`. */
+const CODE_LENGTH_MAX = 2;
 
-/** Whether two names differ by one slip of the finger. Siblings such as `web` and `web2`, or `node-a` and `node-b`, do not. */
+/** Whether two names differ by one slip of the finger. Siblings such as `web` and `web2`, or `shop-uk` and `shop-us`, do not. */
 export function isSlipOf(name: string, known: string): boolean {
   const [one = '', other = ''] = [name, known].map((each) => each.toLowerCase().replaceAll('_', '-'));
   if (one === other) return name !== known;
@@ -147,6 +149,12 @@ export function isSlipOf(name: string, known: string): boolean {
   while (one[from] === other[from]) from += 1;
   while (to <= Math.min(one.length, other.length) - from && one.at(-to) === other.at(-to)) to += 1;
   const [a = '', b = ''] = [one, other].map((each) => each.slice(from, each.length - to + 1));
-  if (a.length === 1 && b.length === 1) return one.length >= WORD_LENGTH_MIN;
+  const wordLength = Math.min(...[one, other].map((each) => wordAround(each, from).length));
+  const movesSeparator = /[-.]/u.test(a + b);
+  if (a.length === 1 && b.length === 1) return movesSeparator || wordLength >= WORD_LENGTH_MIN;
+  if (!movesSeparator && wordLength <= CODE_LENGTH_MAX) return false;
   return a.length + b.length === 1 || (a.length === 2 && b === `${a[1]}${a[0]}`);
 }
+
+const wordAround = (name: string, at: number): string =>
+  /[^-.]*$/u.exec(name.slice(0, at))![0] + /^[^-.]*/u.exec(name.slice(at))![0];

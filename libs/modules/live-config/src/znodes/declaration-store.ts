@@ -8,8 +8,10 @@ import { jsonIn } from '../values/keys/key-names.js';
 import { childrenOf, type ConfigClient, createIfAbsent, ensureZnode, hasCode, withSignal } from './client-port.js';
 import { readAcks, readEach } from './read-acks.js';
 
-/** An application keeps at most this many declarations that no subscriber names, each for at most this long. */
+/** An application keeps at most this many declarations that no subscriber names, each for at most this long after its last use. */
 const UNUSED = { countMax: 10, ageMsMax: 30 * 86_400_000 };
+/** A declaration that is in use is written again after this time, so that its znode shows its last use. */
+const REWRITE_MS = 86_400_000;
 /** Subscribers with further declarations count as having none, so that the cost of a plan is bounded. */
 const READS_MAX = 200;
 
@@ -31,7 +33,7 @@ export async function storeDeclaration(
   return id;
 }
 
-/** Deletes the declarations that no subscriber names, except for the newest ones that are younger than the retention at `nowMs`. */
+/** Deletes the declarations that no subscriber names, except for the last ones, whose processes may still return at `nowMs`. */
 export async function pruneDeclarations(
   client: ConfigClient,
   paths: ScopePaths,
@@ -42,20 +44,23 @@ export async function pruneDeclarations(
   const stored = await Promise.all(
     ids.map(async (id) => {
       const stat = await client.exists(`${paths.declarations}/${id}`, withSignal(signal));
-      return { id, createdAtMs: stat?.ctimeMs ?? 0 };
+      return { id, usedAtMs: stat?.mtimeMs ?? 0 };
     }),
   );
-  const isOld = (createdAtMs: number): boolean => nowMs - createdAtMs > UNUSED.ageMsMax;
-  const surplus = stored
-    .sort((a, b) => b.createdAtMs - a.createdAtMs)
-    .filter(({ createdAtMs }, index) => index >= UNUSED.countMax || isOld(createdAtMs));
-  if (surplus.length === 0) return;
+  if (stored.length <= UNUSED.countMax && stored.every(({ usedAtMs }) => nowMs - usedAtMs <= REWRITE_MS)) return;
   const records = (await childrenOf(client, paths.acks, signal)).map((name) => `${paths.acks}/${name}`);
   const used = new Set([...(await readAcks(client, records, signal)).values()].map(idOf));
-  for (const { id } of surplus.filter((each) => !used.has(each.id)))
-    await client.delete(`${paths.declarations}/${id}`, withSignal(signal)).catch((error: unknown) => {
+  for (const [index, { id, usedAtMs }] of stored.sort((a, b) => b.usedAtMs - a.usedAtMs).entries()) {
+    const path = `${paths.declarations}/${id}`;
+    const isSurplus = index >= UNUSED.countMax || nowMs - usedAtMs > UNUSED.ageMsMax;
+    try {
+      if (!used.has(id) && isSurplus) await client.delete(path, withSignal(signal));
+      if (used.has(id) && nowMs - usedAtMs > REWRITE_MS)
+        await rewrite(client, path, signal);
+    } catch (error) {
       if (!hasCode(error, ErrorCode.noNode)) throw error;
-    });
+    }
+  }
 }
 
 /** `acks` are the records of the present subscribers, by their paths. */
@@ -74,4 +79,9 @@ export async function readDeclaredKeys(
   const found = [...znodes.values()].sort((a, b) => a.stat.ctimeMs - b.stat.ctimeMs);
   const declarations = found.map(({ data }) => boundDeclaration(jsonIn(data.toString())));
   return new DeclaredKeys(declarations, declarations.length < wanted.length);
+}
+
+async function rewrite(client: ConfigClient, path: string, signal: AbortSignal | undefined): Promise<void> {
+  const znode = await client.getOrUndefined(path, withSignal(signal));
+  if (znode !== undefined) await client.set(path, znode.data, withSignal(signal));
 }

@@ -31,7 +31,11 @@ export interface ReleaseTarget {
 type Conceal = ConfigSubscriptionHandle['conceal'];
 
 /** The options of a subscription that hand its releases to the target. */
-export const deliverTo = (target: ReleaseTarget, logger: Logger, conceal: Conceal): ConfigSubscribeOptions => ({
+export const deliverTo = (
+  target: ReleaseTarget,
+  logger: Logger,
+  conceal: Conceal,
+): Required<Pick<ConfigSubscribeOptions, 'apply' | 'validate'>> => ({
   validate: (config) => target.validate(releaseOf(config, conceal)),
   apply: (config, superseded) => {
     if (config.source === 'local-copy') logger('warn', 'using the local copy of the configuration');

@@ -1,10 +1,10 @@
-import type { ConfigSubscriptionHandle } from '@corral/api';
+import type { ConfigSubscriptionHandle, SubscribedConfig } from '@corral/api';
 import { TrafficMeter } from '@corral/api/internal';
 import { uuidFrom } from '@corral/client/internal';
 import { messageOf } from '@corral/primitives';
 import { type Probe, UnhealthyStatusError } from '@corral/probes';
 import { newIncarnation } from '@corral/recipes/internal';
-import { Stagger } from '@corral/sdk/internal';
+import { checkNamesAreMeant, Stagger } from '@corral/sdk/internal';
 import { endsWithin, type HostClock, pauseUnlessAborted } from '@corral/timing';
 import { constants } from 'node:os';
 import type { StartedProcess } from '../process/processes.js';
@@ -147,6 +147,16 @@ export class Run {
     const localCopy = directory === undefined ? undefined : { directory };
     const logStaleness = this.#staleness.listener(this.#stopping.signal);
     let isStale = false;
+    let checking: Promise<void> | undefined;
+    // A mistyped name ends the run, and is no fault of the release.
+    const checkNames = (first: SubscribedConfig): Promise<void> =>
+      (checking ??= checkNamesAreMeant(api, this.#clock, { namespace, application, ...subscriber }, first).catch(
+        (error: unknown) => this.#fail(new RunFailedError(messageOf(error))),
+      ));
+    // A file may be written during an outage, when every value would count as a secret.
+    const { apply, validate } = deliverTo(delivery, logger, async (text, config) =>
+      isStale ? text : (await subscribing).conceal(text, config),
+    );
     const subscribing: Promise<ConfigSubscriptionHandle> = api.config.subscribe(
       { namespace, application },
       {
@@ -155,10 +165,8 @@ export class Run {
         // The subscriber keeps its incarnation across the program's restarts, because a release causes those itself. `setHealthy` keeps
         // them out of the soak time.
         incarnation: this.#incarnation,
-        // A file may be written during an outage, when every value would count as a secret.
-        ...deliverTo(delivery, logger, async (text, config) =>
-          isStale ? text : (await subscribing).conceal(text, config),
-        ),
+        validate: (config) => checkNames(config).then(() => validate(config)),
+        apply,
         isValidationPartial: this.#options.validators.length === 0,
         keys,
         localCopy,

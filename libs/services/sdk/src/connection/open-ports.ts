@@ -5,6 +5,7 @@ import type { Failover } from '@corral/failover';
 import { subscribe } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 import { Registry, type RegistryOptions } from '@corral/registry';
+import { checkingNames } from '../config/mistyped-names.js';
 import type { CorralUses } from '../corral-options.js';
 import { DirectConnection } from '../direct/direct-connection.js';
 import { DirectCoordination } from '../direct/direct-coordination.js';
@@ -53,7 +54,7 @@ export function directPorts({ client, failover, registry }: Session, options: Di
     },
     coordination: new DirectCoordination(client, registry.layout, failover),
   };
-  return placeCaller(limitIfGuest(ports), options.config);
+  return placeCaller(limitIfGuest(checkingNames(ports)), options.config);
 }
 
 /** The client connects in the background, so that an application with a local copy starts without the ensemble. */

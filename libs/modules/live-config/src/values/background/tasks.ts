@@ -7,6 +7,7 @@ import { type EncryptionKey, KeyRing } from '../encryption/key-ring.js';
 import { namedValuesOf } from '../encryption/named-values.js';
 import { toStoredFormat } from '../formats/convert.js';
 import { parseContent, parseNewContent, parseTexts } from '../formats/parse.js';
+import { findNearMisses } from '../keys/near-misses.js';
 import type { Scope } from '../names.js';
 import { compileSchema } from '../validation/json-schema.js';
 import { compileSchemas, type SchemaCheck, schemaIssues } from '../validation/schema-check.js';
@@ -42,6 +43,7 @@ export type Task =
   | EditTask
   | { readonly kind: 'convert'; readonly format: SourceFormat; readonly content: string; readonly document: string }
   | { readonly kind: 'named-values'; readonly document: secrets.EncryptableDocument }
+  | { readonly kind: 'near-misses'; readonly names: readonly string[]; readonly known: readonly string[] }
   | { readonly kind: 'compile'; readonly schema: string; readonly field: string }
   /** Each document of `scopes` is JSON, which is sent faster than a structured clone. */
   | ({ readonly kind: 'schemas'; readonly scopes: readonly (readonly string[])[] } & Omit<SchemaCheck, 'scopes'>)
@@ -71,6 +73,8 @@ export function perform(task: Task, onSchema?: (name: string) => void): unknown 
       return toStoredFormat(task.format, task.content, task.document);
     case 'named-values':
       return namedValuesOf(task.document);
+    case 'near-misses':
+      return findNearMisses(task.names, task.known);
     case 'compile':
       compileSchema(JSON.parse(task.schema), task.field);
       return true;

@@ -1,4 +1,3 @@
-import { editDistance } from '@corral/primitives';
 import type { Declaration, DeclaredKey } from './declaration.js';
 import { isWithin } from './key-names.js';
 import type { ListedDeclaredKey } from './types.js';
@@ -27,17 +26,9 @@ export function unreadInWords(names: readonly string[]): string {
 
 /** OpenFeature reads these sections of any configuration, beside the service's own classes. */
 const FLAG_SECTIONS = ['flags', '$evaluators'];
-/** A shorter word that differs in one letter is more often another name than a mistake, as with `tierA` and `tierB`. */
-const MISSPELT_LENGTH_MIN = 4;
 
 /** `a.b[0].c` lies in `a`, `a.b` and `a.b[0]`. */
 const sectionsOf = (name: string): string[] => [...name.matchAll(/[.[]/gu)].map(({ index }) => name.slice(0, index));
-
-export const wordsOf = (name: string): string[] =>
-  name
-    .replaceAll(/([a-z])([A-Z\d])/gu, '$1 $2')
-    .toLowerCase()
-    .split(/[ ._-]+/u);
 
 /** What the present subscribers of a scope read. A key is known if any of them declares it, because versions differ during a deployment. */
 export class DeclaredKeys {
@@ -64,25 +55,12 @@ export class DeclaredKeys {
 
   /** Whether it is certain that no running replica reads the key. */
   isUnread(name: string): boolean {
-    if (!this.isComplete || this.#sections.has(name) || FLAG_SECTIONS.some((each) => isWithin(name, each)))
-      return false;
-    return ![name, ...sectionsOf(name)].some((each) => this.byName.has(each));
+    return this.isComplete && !this.covers(name);
   }
 
-  /**
-   * Returns the declared key that an unread one probably means. They may differ in case and separators, or in one letter of one word.
-   * `amountMin` beside `amountMax` and `host2` beside `host` are further keys, which often precede their code.
-   */
-  meantBy(name: string): string | undefined {
-    const words = wordsOf(name);
-    return [...this.byName.keys()].find((declared) => {
-      const others = wordsOf(declared);
-      if (others.join('') === words.join('')) return true;
-      const [at, ...more] = words.flatMap((word, index) => (word === others[index] ? [] : index));
-      if (others.length !== words.length || more.length > 0) return false;
-      const [one, other] = [words[at!]!, others[at!]!];
-      const isLong = Math.max(one.length, other.length) >= MISSPELT_LENGTH_MIN;
-      return isLong && !/\d/u.test(one + other) && editDistance(one, other) === 1;
-    });
+  /** Whether the key is declared, lies within a declared one, or contains one. */
+  covers(name: string): boolean {
+    if (this.#sections.has(name) || FLAG_SECTIONS.some((each) => isWithin(name, each))) return true;
+    return [name, ...sectionsOf(name)].some((each) => this.byName.has(each));
   }
 }
