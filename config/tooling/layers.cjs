@@ -166,7 +166,7 @@ const layers = {
     floor: 'app',
     home: 'libs/extensions/importers',
     mayImport: ['primitives', 'timing', 'model', 'client', 'live-config', 'consul'],
-    npm: ['yaml'],
+    npm: ['@exodus/bytes', 'yaml'],
   },
   sdk: {
     floor: 'app',
@@ -406,7 +406,7 @@ const layers = {
       'serving',
       'importers',
     ],
-    npm: ['@bomb.sh/tab', '@commander-js/extra-typings', 'commander', 'yaml'],
+    npm: ['@bomb.sh/tab', '@commander-js/extra-typings', '@exodus/bytes', 'commander', 'yaml'],
   },
 };
 

@@ -9,20 +9,20 @@ export class NotTextError extends Error {
   override readonly name = 'NotTextError';
 }
 
-/** UTF-16 without a byte order mark passes for UTF-8, with a NUL beside each letter. */
-const NUL = 0;
-
 /**
- * Decodes a user's file, without its byte order mark. Only UTF-8 is read, because the letters of any other encoding could only be guessed.
- * `file` is the name for the message. @throws NotTextError
+ * Decodes a user's file, without its byte order mark. It must be UTF-8 unless that mark has told another `encoding`, because the letters
+ * could only be guessed. `file` is the name for the message. @throws NotTextError
  */
-export function decodeText(bytes: Uint8Array, file: string): string {
-  if (bytes.includes(NUL)) throw notText(bytes, file);
+export function decodeText(bytes: Uint8Array, file: string, encoding?: string | null): string {
+  let text: string;
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    text = new TextDecoder(encoding ?? 'utf-8', { fatal: true }).decode(bytes);
   } catch {
     throw notText(bytes, file);
   }
+  // UTF-16 without a byte order mark passes for UTF-8, with a NUL beside each letter.
+  if (text.includes('\0')) throw notText(bytes, file);
+  return text;
 }
 
 function notText(bytes: Uint8Array, file: string): NotTextError {

@@ -6,9 +6,14 @@ export class ImportError extends Error {
 }
 
 /** Decodes the bytes of a file or of a key. @throws ImportError */
-export function readSourceText(name: string, read: () => Uint8Array): string {
+export function readSourceText(
+  name: string,
+  read: () => Uint8Array,
+  encodingOf?: (bytes: Uint8Array) => string | null,
+): string {
   try {
-    return decodeText(read(), name);
+    const bytes = read();
+    return decodeText(bytes, name, encodingOf?.(bytes));
   } catch (cause) {
     throw new ImportError(describeSystemError(cause, name) ?? `${name}: ${messageOf(cause)}`, { cause });
   }

@@ -123,14 +123,7 @@ describeWith('an import from a Spring Cloud Config Server', [needsCorral, needsJ
           '--server',
           `127.0.0.1:${server.clientPort}`,
         ],
-        ...[
-          '--applications',
-          APPLICATIONS.join(),
-          '--search-paths',
-          '{application},{profile}',
-          '--keep-default-profile',
-          ...more,
-        ],
+        ...['--applications', APPLICATIONS.join(), '--search-paths', '{application},{profile}', ...more],
       ]);
       await command.ended();
       return command;

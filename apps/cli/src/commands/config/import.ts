@@ -13,6 +13,7 @@ import {
   type SourceFile,
   type SpringOptions,
 } from '@corral/importers';
+import { resolve } from 'node:path';
 import { notes } from '../../command-line/command-table.js';
 import { listed } from '../../command-line/parsers.js';
 import { CommandFailedError } from '../../command.js';
@@ -38,6 +39,9 @@ interface Importer {
   readonly options: () => Option[];
 }
 
+/** Maven and Gradle put this folder on the class path. */
+const RESOURCES = /[\\/]src[\\/]main[\\/]resources(?:[\\/]config)?$/u;
+
 const list = (flags: string, description: string) =>
   new Option(flags, description).argParser(listed) as unknown as Option;
 const applications = () => list('--applications <names>', 'all applications; needed if a file name is ambiguous');
@@ -45,7 +49,7 @@ const applications = () => list('--applications <names>', 'all applications; nee
 const IMPORTERS: Readonly<Record<string, Importer>> = {
   corral: { what: 'a directory that "corral config export" has written', options: () => [] },
   spring: {
-    what: 'the directory of a Spring Cloud Config server',
+    what: "a Spring Cloud Config directory, or an application's resources",
     read: fromSpring,
     options: () =>
       [
@@ -54,7 +58,6 @@ const IMPORTERS: Readonly<Record<string, Importer>> = {
         new Option('--profiles <names>', 'also preserve this combination of profiles; repeatable').argParser(
           (text, before: readonly (readonly string[])[] = []) => [...before, listed(text)],
         ),
-        new Option('--keep-default-profile', 'applications without a profile will subscribe with the profile default'),
       ] as Option[],
   },
   nacos: {
@@ -92,7 +95,7 @@ export function defineImport(parent: Command): void {
     command.action(async (path, options) => {
       const { namespace } = options;
       const own = options as SourceOptions;
-      const source = read?.(readFiles(path), own);
+      const source = read?.(readFiles(path), { ...own, isResources: RESOURCES.test(resolve(path)) });
       const preserved = source && preserveValues(source, own.profiles);
       const scopes = preserved === undefined ? readFolder(path) : byScope(preserved.documents);
       printNotes(preserved?.notes);

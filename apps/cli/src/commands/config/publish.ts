@@ -1,17 +1,26 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import { mergedValues, sourceFormatOf, type SpringDocument, springDocuments } from '@corral/importers';
+import type { ConfigApi } from '@corral/api';
+import {
+  copiesForGroups,
+  findUncopiedMember,
+  type ImportedDocument,
+  isSectionOf,
+  sourceFormatOf,
+  springFileDocuments,
+} from '@corral/importers';
 import type { DocumentKey } from '@corral/live-config';
 import {
   checkScope,
   documentId,
   type DocumentInfo,
   isBlank,
+  levelsOf,
   limits,
+  mergeLevels,
   mergeOptionsOf,
-  NAME_PATTERN,
   SOURCE_FORMATS,
 } from '@corral/live-config/internal';
-import { basename, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { notes } from '../../command-line/command-table.js';
 import { CommandFailedError } from '../../command.js';
 import { emergencyOption, keyFileOption, keyOf, merging, ofScope, releasing } from './document-options.js';
@@ -50,12 +59,19 @@ export function definePublish(parent: Command): void {
         );
       }
       const key = keyOf(name, profile);
-      const split =
-        format === 'yaml' || format === 'properties' ? springSections(content, file, key, format) : undefined;
-      const sections = split ?? [{ ...key, content }];
-      const { documents: stored } = await withWritableStore(options, scope, (store) =>
-        store.documents(checkScope(scope)),
-      );
+      const maySpring = format === 'yaml' || format === 'properties';
+      const split = maySpring ? springFileDocuments(format, content, file, key) : undefined;
+      const { copies, stored } = await withWritableStore(options, scope, async (store) => {
+        const { documents } = await store.documents(checkScope(scope));
+        if (!maySpring) return { stored: documents, copies: [] };
+        const known = {
+          sections: split ?? [{ ...key, format, content }],
+          stored: documents,
+          force: options.force === true,
+        };
+        return { stored: documents, copies: await documentsOfGroups(store, scope, key, known) };
+      });
+      const sections = [...(split ?? [{ ...key, format, content }]), ...copies];
       if (given === undefined && format === 'text')
         checkIsText(
           file,
@@ -65,7 +81,7 @@ export function definePublish(parent: Command): void {
       const written = new Set(sections.map(documentId));
       const outdated = stored.filter((each) => isSectionOf(key, each) && !written.has(documentId(each)));
       const changes = [
-        ...sections.map((section) => ({ ...section, format })),
+        ...sections,
         ...outdated.map((each) => ({ name: each.name, profile: each.profile, delete: true })),
       ];
       // A split file needs no warning, because its sections have been rewritten to the values that Spring reads in them.
@@ -108,68 +124,31 @@ function pathOf(file: string): string {
   return resolve(file).slice(-limits.hostLengthMax);
 }
 
-// A Spring `application.yml` has sections, divided by `---`, or by `#---` in a properties file. A section may apply to some profiles only.
-// Each section becomes a document.
-
-const SPRING_FILE = /^(?:application|bootstrap)\b/u;
-const IMPORT = 'corral config import spring takes such files';
-
-interface Section extends DocumentKey {
-  readonly content: string;
-}
-
-/** Whether the document has come from a section of the file that is published under this key. */
-export const isSectionOf = ({ name, profile }: DocumentKey, document: DocumentKey): boolean =>
-  document.name.startsWith(`${name}.section-`) &&
-  (profile === undefined ? !document.name.includes('-of-') : document.name.endsWith(`-of-${profile}`));
-
 /**
- * Splits a Spring file into its sections. Returns `undefined` for any other file, and for one without sections.
- * @throws CommandFailedError if Corral would merge them differently
+ * A Spring group stands for several profiles, each of which may be published as a file of its own. Returns the copies that the groups need.
+ * @throws CommandFailedError if a new group would lack the values of a stored profile
  */
-export function springSections(
-  content: string,
-  file: string,
+async function documentsOfGroups(
+  store: ConfigApi,
+  scope: string,
   key: DocumentKey,
-  format: 'properties' | 'yaml' = 'yaml',
-): Section[] | undefined {
-  if (!/[\n\r][#!]?---/u.test(content.trimStart())) return undefined;
-  const documents = springDocuments(format, content, file);
-  const hasProfiles = documents.some(({ activation }) => activation !== undefined);
-  // A properties file without profiles is not split, because it means the same either way.
-  if (documents.length < 2 || !(hasProfiles || (format === 'yaml' && SPRING_FILE.test(basename(file)))))
-    return undefined;
-  if (hasProfiles && key.profile !== undefined)
-    throw new CommandFailedError(`${file} names its own profiles; publish it without --profile`);
-  checkMergesAlike(documents, file);
-  const sections = documents.flatMap(({ activation = [key.profile], content: text }, index) => {
-    // The number is padded, because documents are merged in the order of their names.
-    const section = `${key.name}.section-${String(index + 1).padStart(3, '0')}${key.profile === undefined ? '' : `-of-${key.profile}`}`;
-    return activation.map((profile) => ({
-      name: index === 0 && profile === key.profile ? key.name : section,
-      profile,
-      content: text,
-    }));
-  });
-  return documents[0]!.activation === undefined
-    ? sections
-    : [{ ...key, content: format === 'yaml' ? '{}\n' : '' }, ...sections];
-}
-
-/**
- * Throws if Corral would merge the sections differently. In Corral, a profile's value always wins over a general one, whereas in Spring the
- * later section wins.
- */
-function checkMergesAlike(documents: readonly SpringDocument[], file: string): void {
-  const ofProfiles = new Set<string>();
-  for (const document of documents) {
-    const expression = document.activation?.find((each) => each === 'default' || !NAME_PATTERN.test(each));
-    if (expression !== undefined)
-      throw new CommandFailedError(`${file} has a section for "${expression}", which is no plain profile; ${IMPORT}`);
-    for (const name of mergedValues([document]).keys()) {
-      if (document.activation !== undefined) ofProfiles.add(name);
-      else if (ofProfiles.has(name))
-        throw new CommandFailedError(`${file} sets ${name} for all profiles after it has set it for one; ${IMPORT}`);
-    }
+  {
+    force,
+    sections,
+    stored,
+  }: { sections: readonly ImportedDocument[]; stored: readonly DocumentKey[]; force: boolean },
+): Promise<ImportedDocument[]> {
+  if (key.profile === undefined) {
+    const member = force ? undefined : findUncopiedMember(sections, key, stored);
+    if (member === undefined) return [];
+    throw new CommandFailedError(
+      `the file activates the profile ${member} for others, which would not get its stored values; pass --force, and then publish the file of ${member} again`,
+    );
   }
+  const general = stored.filter(
+    ({ name, profile }) => profile === undefined && (name === key.name || isSectionOf({ name: key.name }, { name })),
+  );
+  const documents = await Promise.all(general.map(({ name }) => store.document({ ...checkScope(scope), name })));
+  const levels = levelsOf(documents.filter(({ content, encrypted }) => !encrypted && content.includes('profiles')));
+  return copiesForGroups(sections, key, mergeLevels([levels], []).values);
 }

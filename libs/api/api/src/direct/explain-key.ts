@@ -9,6 +9,8 @@ import {
   mergeLevels,
   type StoredDocument,
   valueAt,
+  profilesInEffect,
+  seesProfile,
 } from '@corral/live-config/internal';
 import { inBatches } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
@@ -27,14 +29,15 @@ export async function explainKey(
   { key: name, profiles = [], ...target }: Scope & RevealKeyDto,
   call: Call,
 ): Promise<KeyExplanation> {
-  const rank = ({ profile }: StoredDocument): number => (profile === undefined ? -1 : profiles.indexOf(profile));
+  const rank = ({ profile }: StoredDocument): number =>
+    profile === undefined ? -1 : profilesInEffect(profiles).indexOf(profile);
   const settings: KeySetting[] = [];
   const caveats: string[] = [];
   const levels = [];
   for (const scope of [{ namespace: target.namespace }, applicationOf(target)]) {
     const { release, rollout } = await store.status(scope, call);
     const listed = await store.listDocuments(scope, { ...call, release });
-    const wanted = listed.filter(({ profile }) => profile === undefined || profiles.includes(profile));
+    const wanted = listed.filter(({ profile }) => seesProfile(profiles, profile));
     const documents = await inBatches(wanted, (each) =>
       store.getDocument(scope, { name: each.name, profile: each.profile }, { ...call, release }),
     );

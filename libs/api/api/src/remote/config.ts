@@ -5,6 +5,7 @@ import {
   levelsOf,
   mergeLevels,
   type StoredDocument,
+  seesProfile,
 } from '@corral/live-config/internal';
 import { inBatches } from '@corral/timing';
 import { configProblem } from '../contract/config/config-problem.js';
@@ -74,7 +75,7 @@ async function readRelease(
   const { release } = await config.status(scope, options);
   const { documents: listed } =
     release === 0 ? { documents: [] } : await config.documents({ ...scope, release }, options);
-  const wanted = listed.filter(({ profile }) => profile === undefined || profiles?.includes(profile) !== false);
+  const wanted = listed.filter(({ profile }) => profiles === undefined || seesProfile(profiles, profile));
   const documents = await inBatches(wanted, ({ name, profile }) =>
     config.document({ ...scope, name, profile, release }, options),
   );

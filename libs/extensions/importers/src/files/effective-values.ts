@@ -14,6 +14,9 @@ export interface View {
   readonly profiles: readonly string[];
 }
 
+/** Stands for every profile that no file names. No real profile has this name. */
+export const OTHER_PROFILE = '*';
+
 /** The values of these texts, each laid over those before it. */
 export const mergedValues = (contents: readonly Content[]): Values =>
   flatKeysOf(mergeTrees(contents.map(({ value }) => value).filter(isTree)));
@@ -27,5 +30,7 @@ export function effectiveValues(documents: readonly ParsedDocument[], { applicat
 }
 
 export function describeView({ application = 'shared configuration', profiles }: View): string {
-  return profiles.length === 0 ? application : `${application} with profile ${profiles.join(',')}`;
+  return profiles.length === 0 || profiles[0] === OTHER_PROFILE
+    ? application
+    : `${application} with profile ${profiles.join(',')}`;
 }

@@ -1,24 +1,22 @@
-import { differingNames, valueAt } from '@corral/live-config/internal';
+import { valueAt } from '@corral/live-config/internal';
 import { posix } from 'node:path';
 import { ImportError } from '../import-error.js';
-import { mergedValues } from './effective-values.js';
 import { applicationOf, SHARED, type SourceFile } from './imported-document.js';
-import { noteOn, type Part, some, type Source } from './source.js';
+import { noteOn, some, type Source } from './source.js';
 import { type SpringDocument, springDocuments } from './spring-documents.js';
-import { isUsualProfile, type Place, placeAmong, placesOf } from './spring-names.js';
+import { withImports } from './spring-imports.js';
+import { isUsualProfile, placeAmong, placesOf } from './spring-names.js';
+import { type SpringSection, springSource } from './spring-parts.js';
+import { profilesIn } from './spring-profiles.js';
 
 /** The weakest first. */
 const ENDINGS = ['.yaml', '.yml', '.properties'];
-/** Spring activates it for an application that names no profile. */
-const DEFAULT = 'default';
-/** These make the server merge further files, or fewer. */
-const UNSUPPORTED = /^spring\.(?:profiles\.(?:include|group|default)|config\.(?:import|activate))(?:$|[.[])/u;
 
 export interface SpringOptions {
   readonly applications?: readonly string[] | undefined;
   readonly searchPaths?: readonly string[] | undefined;
-  /** Applications without a profile will name the profile `default`. */
-  readonly keepDefaultProfile?: boolean | undefined;
+  /** The directory is the class path of one application, such as `src/main/resources`. */
+  readonly isResources?: boolean | undefined;
 }
 
 interface SpringFile extends FolderEntry {
@@ -32,59 +30,43 @@ interface ReadFile extends SpringFile {
   readonly documents: readonly SpringDocument[];
 }
 
-interface SpringPart extends Part {
-  readonly file: string;
-  readonly location: Location;
-  /** The profile in the name of its file. */
-  readonly fileProfile: string | undefined;
-  /** Every profile that its file, its folder or its activation names. */
-  readonly named: readonly string[];
-  isActive(profiles: readonly string[]): boolean;
-}
-
 /**
- * The directory of a Spring Cloud Config server. Its precedence, from the weakest: files without a profile in their name, then those of
- * each profile; among them by folder, shared before own, by ending, and by the order within a file.
+ * The directory of a Spring Cloud Config server, or the resources of one application. The precedence, from the weakest: files without a
+ * profile in their name, then those of each profile; among them by folder, shared before own, by ending, and by the order within a file.
  * @throws ImportError if a file is invalid or ambiguous, or means something that documents cannot express
  */
-export function fromSpring(all: readonly SourceFile[], options: SpringOptions = {}): Source {
+export function fromSpring(all: readonly SourceFile[], given: SpringOptions = {}): Source {
   const visible = all.filter(({ path }) => !/(?:^|\/)\./u.test(path));
-  const files = visible.flatMap((source): SpringFile[] => {
+  const candidates = visible.flatMap((source): SpringFile[] => {
     const { dir: folder, ext: ending, name: stem } = posix.parse(source.path);
     return ENDINGS.includes(ending) ? [{ path: source.path, folder, stem, ending, source }] : [];
   });
-  const searchPaths = options.searchPaths ?? inferSearchPaths(files);
-  const read = readSearched(files, searchPaths, options);
-  const parts = partsOf(read, options);
-  const isOwn = (part: SpringPart, application: string | undefined): boolean =>
-    [undefined, application].includes(part.application);
-  const served = (application: string | undefined, profiles: readonly string[]): SpringPart[] => {
-    const active = parts.filter((part) => isOwn(part, application) && part.isActive(profiles));
-    const later = (a: string | undefined, b: string | undefined): number =>
-      profiles.indexOf(a ?? '') - profiles.indexOf(b ?? '');
-    return active.sort(
-      (a, b) =>
-        later(a.fileProfile, b.fileProfile) ||
-        a.location.rank - b.location.rank ||
-        later(a.location.profile, b.location.profile),
-    );
-  };
-  if (options.keepDefaultProfile !== true) checkDefaultProfile(parts, served);
-  const imported = new Set(parts.map(({ file }) => file));
-  const isLatin1 = ({ ending, source }: SpringFile): boolean =>
-    ending === '.properties' && /^(?!\s*[#!]).*\P{ASCII}/mu.test(source.text);
-  const unserved = files.map(({ path }) => path).filter((path) => !imported.has(path));
+  const isBootFile = ({ folder, stem }: SpringFile): boolean =>
+    ['', 'config'].includes(folder) && placeAmong(stem, []) !== undefined;
+  // A server's repository may lie among resources too, but its user then says how the server reads it.
+  const isResources = given.isResources === true && (given.applications ?? given.searchPaths) === undefined;
+  const isBoot = isResources || candidates.every((file) => isBootFile(file) || file.stem.startsWith('bootstrap'));
+  const files = isBoot ? candidates.filter(isBootFile) : candidates;
+  const searchPaths = given.searchPaths ?? (isBoot ? ['config'] : inferSearchPaths(files));
+  const read = readSearched(files, searchPaths, given);
+  const sections = sectionsOf(read, given).flatMap((section) => withImports(section, visible));
+  const source = springSource(sections, { usesActive: isBoot });
+  const imported = new Set(sections.map(({ file }) => file));
+  const empty = read.filter(({ documents }) => documents.length === 0).map(({ path }) => path);
+  const isLatin1 = ({ ending, source: { text } }: SpringFile): boolean =>
+    ending === '.properties' && /^(?!\s*[#!]).*\P{ASCII}/mu.test(text);
+  const unserved = candidates.map(({ path }) => path).filter((path) => !imported.has(path) && !empty.includes(path));
   const unsupported = visible.map(({ path }) => path).filter((path) => /\.(?:json|xml)$/u.test(path));
+  // Spring Boot reads no other file as configuration, but a server may hand out any.
+  const skipped = isBoot
+    ? unsupported.filter((path) => /^(?:config\/)?application(?:-.*)?\.xml$/u.test(path))
+    : [...unserved, ...unsupported];
   return {
-    parts,
-    otherProfiles: parts.flatMap(({ named }) => named),
-    served,
-    remedy:
-      'In Corral a profile cannot remove values, and the last of several profiles wins. Replace a negation such as "!prod" by a list of profiles, and documents within a file by files of their profiles.',
-    skipped: [...unserved, ...unsupported],
+    ...source,
+    skipped,
     notes: [
-      ...noteOn('assumed the search paths', options.searchPaths === undefined ? searchPaths : []),
-      ...noteOn('skipped files that are empty, or that the server does not serve to these applications', unserved),
+      ...noteOn('assumed the search paths', given.searchPaths === undefined && !isBoot ? searchPaths : []),
+      ...noteOn('skipped files that Spring does not read for these applications', unserved),
       ...noteOn('skipped files that are neither YAML nor properties', unsupported),
       ...noteOn(
         'letters beyond ASCII are imported as written; if these files are UTF-8, Spring garbles them',
@@ -114,7 +96,7 @@ function readSearched(
 }
 
 /** The weakest first, for any one profile. */
-function partsOf(files: readonly ReadFile[], { applications }: SpringOptions): SpringPart[] {
+function sectionsOf(files: readonly ReadFile[], { applications }: SpringOptions): SpringSection[] {
   const documents = files.flatMap((file) => file.documents);
   const places = placesOf(
     files.filter(({ location }) => location.application === undefined).map(({ stem }) => stem),
@@ -151,85 +133,17 @@ function partsOf(files: readonly ReadFile[], { applications }: SpringOptions): S
     .sort((a, b) =>
       a.rank.reduce<number>((order, step, i) => order || Number(step > b.rank[i]!) - Number(step < b.rank[i]!), 0),
     )
-    .flatMap(({ file, place }) => file.documents.map((document) => partOf(file, place, document)));
-}
-
-function partOf({ location, path }: ReadFile, place: Place, { activation, ...content }: SpringDocument): SpringPart {
-  const unsupported = [...mergedValues([content]).keys()].find((name) => UNSUPPORTED.test(name));
-  if (unsupported !== undefined) {
-    throw new ImportError(
-      `${path}: ${unsupported} changes which files Spring merges; remove it, and let subscribers name all their profiles`,
+    .flatMap(({ file, place }) =>
+      file.documents.map((document) => ({
+        ...document,
+        file: file.path,
+        name: 'main',
+        application: place.application ?? applicationOf(file.location.application ?? SHARED),
+        fileProfile: place.profile,
+        folderProfile: file.location.profile,
+        folderRank: file.location.rank,
+      })),
     );
-  }
-  const required = [place.profile, location.profile].filter((profile) => profile !== undefined);
-  const isActive = (profiles: readonly string[]): boolean =>
-    required.every((profile) => profiles.includes(profile)) &&
-    (activation?.some((expression) => matches(expression, profiles)) ?? true);
-  const named = [...new Set([...required, ...(activation ?? []).flatMap(profilesIn)])];
-  const profiles = isActive([]) ? [undefined] : named.filter((profile) => isActive([profile]));
-  if (
-    profiles.length === 0 ||
-    (isActive(named) && !isActive([]) && activation?.some((expression) => /&(?!\s*!)/u.test(expression)) === true)
-  ) {
-    throw new ImportError(
-      `${path} has values that need the profiles ${named.join(' and ')} at once; give them a profile of their own`,
-    );
-  }
-  const application = place.application ?? applicationOf(location.application ?? SHARED);
-  return {
-    ...content,
-    application,
-    profiles,
-    name: 'main',
-    file: path,
-    location,
-    fileProfile: place.profile,
-    named,
-    isActive,
-  };
-}
-
-function checkDefaultProfile(parts: readonly SpringPart[], served: Source['served']): void {
-  for (const { application, file } of parts.filter(({ named }) => named.includes(DEFAULT))) {
-    const names = differingNames(mergedValues(served(application, [])), mergedValues(served(application, [DEFAULT])));
-    if (names.length === 0) continue;
-    throw new ImportError(
-      `${file}: Spring activates the profile default for applications that name none, and Corral does not, so ${some(names)} would differ. ` +
-        'Let those applications subscribe with the profile default, and pass --keep-default-profile',
-    );
-  }
-}
-
-const tokensOf = (expression: string): string[] => expression.match(/[()&|!]|[^()&|!\s]+/gu) ?? [];
-
-/** The profiles that an expression such as `dev | test` names. */
-const profilesIn = (expression: string): string[] => tokensOf(expression).filter((token) => !'()&|!'.includes(token));
-
-/** Whether one of Spring's profile expressions holds. @throws ImportError if it is malformed */
-function matches(expression: string, active: readonly string[]): boolean {
-  const tokens = tokensOf(expression);
-  const fail = (): never => {
-    throw new ImportError(`"${expression}" is not a profile expression`);
-  };
-  const operand = (): boolean => {
-    const token = tokens.shift() ?? fail();
-    if (token === '!') return !operand();
-    if (token !== '(') return '&|)'.includes(token) ? fail() : active.includes(token);
-    const inner = sequence();
-    return tokens.shift() === ')' ? inner : fail();
-  };
-  // Spring does not let `&` and `|` mix without parentheses.
-  const sequence = (): boolean => {
-    const operands = [operand()];
-    const [operator] = tokens;
-    while ((operator === '&' || operator === '|') && tokens[0] === operator) {
-      tokens.shift();
-      operands.push(operand());
-    }
-    return operator === '&' ? operands.every(Boolean) : operands.some(Boolean);
-  };
-  const result = sequence();
-  return tokens.length === 0 ? result : fail();
 }
 
 // The folders in which a Spring Cloud Config server looks: its root, and then its `search-paths`.

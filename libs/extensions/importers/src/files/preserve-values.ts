@@ -1,11 +1,18 @@
 /** Turns the parts of another system into documents whose effective values are the ones that it serves. */
-import { differingNames, flatKeysOf } from '@corral/live-config/internal';
+import {
+  differingNames,
+  flatKeysOf,
+  isImpliedProfile,
+  REMOVE_MARK,
+  WITHOUT_PROFILE,
+} from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { ImportError } from '../import-error.js';
 import {
   describeView,
   effectiveValues,
   mergedValues,
+  OTHER_PROFILE,
   type ParsedDocument,
   type Values,
   type View,
@@ -14,7 +21,7 @@ import { contentOf, noteOn, some, type Source } from './source.js';
 
 /** This document name sorts after the other documents of its layer, so that it overrides them. */
 export const PRECEDENCE = 'zz-precedence';
-const HEADING = '# Written by the import: in the source system these values override those of other documents.\n';
+const HEADING = '# Written by Corral: in the source these values override those of other documents.\n';
 const DIFFERENCES_MAX = 10;
 
 export interface Preserved {
@@ -26,14 +33,16 @@ export interface Preserved {
 
 /**
  * Compares every application without a profile, with each profile, and with the given combinations. Where the precedence of the source
- * differs, a further document pins the values that win there.
+ * differs, a further document pins the values that win there, and removes those that are absent there.
  * @throws ImportError that names the values which cannot be preserved
  */
 export function preserveValues(source: Source, combinations: readonly (readonly string[])[] = []): Preserved {
   const placed = documentsOf(source);
   const applications = [...new Set(placed.flatMap(({ application }) => application ?? []))];
   const profiles = new Set([...placed.flatMap(({ profile }) => profile ?? []), ...(source.otherProfiles ?? [])]);
-  const profileSets = [[], ...[...profiles].map((profile) => [profile]), ...combinations];
+  // Nobody names the profile of a pair.
+  const named = [...profiles].filter((profile) => !isImpliedProfile(profile));
+  const profileSets = [[OTHER_PROFILE], [], ...named.map((profile) => [profile]), ...combinations];
   const documents: ParsedDocument[] = [];
   const views: View[] = [];
   const differences: string[] = [];
@@ -49,21 +58,27 @@ export function preserveValues(source: Source, combinations: readonly (readonly 
     const effective = (view: View): Values => effectiveValues([...shared, ...own, ...pins.values()], view);
     for (const { view, values } of served) {
       for (const pair of findRespelledNames(values)) respelled.add(pair);
-      const profile = view.profiles.at(-1);
+      const last = view.profiles.at(-1) ?? WITHOUT_PROFILE;
+      const profile = last === OTHER_PROFILE ? undefined : last;
       // A pin also applies when the profile is active alone, so it must not change the values of that case.
-      const alone = view.profiles.length > 1 ? mergedValues(source.served(application, [profile!])) : values;
-      const names = differingNames(values, effective(view)).filter(
-        (name) => values.has(name) && isDeepStrictEqual(alone.get(name), values.get(name)),
+      const alone = view.profiles.length > 1 ? mergedValues(source.served(application, [last])) : values;
+      const names = differingNames(values, effective(view)).filter((name) =>
+        isDeepStrictEqual(alone.get(name), values.get(name)),
       );
       if (names.length > 0) pins.set(profile, withPins(pins.get(profile), { application, profile }, names, values));
     }
-    differences.push(...served.flatMap(({ view, values }) => describeDifferences(view, values, effective(view))));
+    differences.push(
+      ...served.flatMap(({ view, values }) => describeDifferences(view, values, effective(view), source)),
+    );
     documents.push(...own, ...pins.values());
-    views.push(...served.map(({ view }) => view));
+    views.push(...served.slice(1).map(({ view }) => view));
     if (application === undefined) shared = [...documents];
   }
   if (differences.length > 0)
-    throw notPreserved(differences, differences.every((text) => text.includes('; ')) ? undefined : source.remedy);
+    throw notPreserved(
+      [...new Set(differences)],
+      differences.every((text) => text.includes('; ')) ? undefined : source.remedy,
+    );
   const spellings = noteOn('use one spelling for these keys, because Spring may otherwise take the overridden value', [
     ...respelled,
   ]);
@@ -96,18 +111,24 @@ function withPins(
 ): ParsedDocument {
   const pinned = new Map([
     ...mergedValues(before === undefined ? [] : [before]),
-    ...names.map((name) => [name, values.get(name)] as const),
+    ...names.map((name) => [name, values.has(name) ? values.get(name) : REMOVE_MARK] as const),
   ]);
   const lines = [...pinned].map(([name, value]) => `${JSON.stringify(name)}: ${JSON.stringify(value)}\n`);
   return { ...place, name: PRECEDENCE, ...contentOf('yaml', HEADING + lines.join(''), PRECEDENCE) };
 }
 
 /** Describes how the values differ. The values themselves are not quoted, because they may be secrets. */
-function describeDifferences(view: View, served: Values, effective: Values): string[] {
-  const differing = differingNames(served, effective).map((name) =>
-    served.has(name) ? `${name} would get another value` : `${name} has no value in the source, but would inherit one`,
-  );
-  const cipher = [...served].filter(([, value]) => /"\{cipher\}/u.test(JSON.stringify(value)));
+function describeDifferences(view: View, served: Values, effective: Values, { keepsCiphers }: Source): string[] {
+  // A removal leaves its section behind, which is empty and so has no value.
+  const isLeftover = (name: string): boolean => !served.has(name) && isDeepStrictEqual(effective.get(name), {});
+  const differing = differingNames(served, effective)
+    .filter((name) => !isLeftover(name))
+    .map((name) =>
+      served.has(name)
+        ? `${name} would get another value`
+        : `${name} has no value in the source, but would inherit one`,
+    );
+  const cipher = [...served].filter(([, value]) => keepsCiphers !== true && /"\{cipher\}/u.test(JSON.stringify(value)));
   return [
     ...differing,
     ...findAmbiguousNames(served).map(

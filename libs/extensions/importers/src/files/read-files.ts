@@ -1,4 +1,5 @@
 import { describeSystemError } from '@corral/primitives';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
 import { ImportError, readSourceText } from '../import-error.js';
@@ -24,6 +25,6 @@ export function readFiles(path: string): SourceFile[] {
 const sourceFile = (file: string, path: string): SourceFile => ({
   path,
   get text() {
-    return readSourceText(file, () => readFileSync(file));
+    return readSourceText(file, () => readFileSync(file), getBOMEncoding);
   },
 });

@@ -26,7 +26,9 @@ export interface Source {
   /** Profiles that make a difference although no part is for them. */
   readonly otherProfiles?: readonly string[];
   /** The parts that the system merges for an application, the weakest first. */
-  served(application: string | undefined, profiles: readonly string[]): readonly Part[];
+  served(application: string | undefined, profiles: readonly string[]): readonly Content[];
+  /** Whether `{cipher}` values may stay, because the applications decrypt them themselves. */
+  readonly keepsCiphers?: boolean;
   /** What to do if the values cannot be preserved. */
   readonly remedy?: string;
   /** The keys or files that are not imported. */

@@ -88,6 +88,22 @@ describe('the directory of a Spring Cloud Config server', () => {
       'till prod eu',
       { a: 'eu', b: 1 },
     ],
+    ['the profile default', { 'till-default.yml': 'a: 1', 'till.yml': 'a: 0' }, 'till', { a: 1 }],
+    ['a key of a negation', { 'till.yml': `a: 1\n${onProfile('!prod')}b: 2` }, 'till prod', { a: 1 }],
+    [
+      'an imported file, and its profile',
+      { 'application.yml': 'a: 1\nspring.config.import: classpath:/db.yml', 'db.yml': 'a: 2', 'db-prod.yml': 'b: 3' },
+      'till prod',
+      { a: 2, b: 3 },
+    ],
+    ['two profiles at once', { 'till.yml': `a: 1\n${onProfile('prod & eu')}a: 2` }, 'till prod eu', { a: 2 }],
+    ['one of two profiles', { 'till.yml': `a: 1\n${onProfile('prod & eu')}a: 2` }, 'till prod', { a: 1 }],
+    [
+      'an include within a profile',
+      { 'application-dev.yml': 'spring.profiles.include: x\na: 1', 'application-x.yml': 'a: 2' },
+      'till dev',
+      { a: 2, 'spring.profiles.include': 'x' },
+    ],
     ['carriage returns alone', { 'till.yml': '# shop\ra: 1\r---\rb: off\r' }, 'till', { a: 1, b: false }],
     ['properties override YAML', { 'till.properties': 'a=2', 'till.yml': 'a: 1\nb: 1' }, 'till', { a: '2', b: 1 }],
     ['a document for two profiles', { 'till.yml': `a: 1\n${onProfile('dev,test')}a: 2` }, 'till test', { a: 2 }],
@@ -127,10 +143,9 @@ describe('the directory of a Spring Cloud Config server', () => {
       'web-eu (or the profile eu of web); list all applications with --applications',
     ],
     [{ 'prod/till.yml': 'a: 1', 'dev/till.yml': 'a: 2' }, '--search-paths'],
-    [{ 'till.yml': `a: 1\n${onProfile('default')}a: 2` }, 'so a would differ'],
-    [{ 'till.yml': `a: 1\n${onProfile('!prod')}b: 2` }, 'till with profile prod: b has no value in the source'],
-    [{ 'till.yml': `a: 1\n${onProfile('prod & eu')}a: 2` }, 'need the profiles prod and eu at once'],
-    [{ 'till.yml': 'spring.profiles.include: eu' }, 'spring.profiles.include changes which files'],
+    [{ 'till.yml': `a: 1\n${onProfile('prod & eu & a')}a: 2` }, 'need the profiles prod and eu and a at once'],
+    [{ 'till.yml': `a: 1\n${onProfile('!prod')}spring.profiles.include: eu` }, 'depends on a profile expression'],
+    [{ 'till.yml': 'spring.config.activate.on-cloud-platform: kubernetes' }, 'cannot evaluate'],
     [{ 'till.yml': 'key: "{cipher}abc"' }, 'key is encrypted with {cipher}'],
     [{ 'till.yml': 'hosts: [a, b]', 'till-prod.properties': 'hosts[1]=c' }, 'hosts[1] overrides an entry'],
     [{ 'till.yml': 'a: 1\n---\nb: 1\nb: 2' }, 'till.yml:4:1: the key "b" is there twice'],
@@ -155,12 +170,17 @@ describe('the directory of a Spring Cloud Config server', () => {
         'till prod',
       ),
     ).toEqual({ a: 1 });
-    expect(
-      seen(
-        fromSpring(files({ 'till-default.yml': 'a: 1', 'till.yml': 'a: 0' }), { keepDefaultProfile: true }),
-        'till default',
-      ),
-    ).toEqual({ a: 1 });
+  });
+
+  it("reads an application's resources as Spring Boot does", () => {
+    const texts = {
+      'application.yml': 'a: 1',
+      'config/application.yml': 'a: 2',
+      'openapi.yml': '- x',
+      'logback.xml': '',
+    };
+    const source = fromSpring(files(texts), { isResources: true });
+    expect([seen(source, 'till'), source.skipped]).toEqual([{ a: 2 }, []]);
   });
 });
 

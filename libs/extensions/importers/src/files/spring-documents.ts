@@ -4,6 +4,7 @@ import { type Document, isMap, isScalar, parseAllDocuments, parseDocument, Scala
 import { ImportError } from '../import-error.js';
 import { mergedValues } from './effective-values.js';
 import { type Content, contentOf } from './source.js';
+import { namesIn } from './spring-profiles.js';
 
 /** The second is that of Spring Boot before 2.4. */
 const ACTIVATION_KEYS = ['spring.config.activate.on-profile', 'spring.config.activate.onProfile', 'spring.profiles'];
@@ -32,12 +33,16 @@ export function springDocuments(format: 'properties' | 'yaml', given: string, fi
     if (values.size === 0) return [];
     const key = ACTIVATION_KEYS.find((each) => values.has(each));
     const content = format === 'yaml' ? asYaml12(withoutYamlKey(piece, key)) : plainProperties(piece, key);
-    const expressions =
-      key === undefined ? [] : [values.get(key)].flat().flatMap((each) => `${(each ?? '') as string}`.split(','));
-    const activation = expressions.map((each) => each.trim()).filter((each) => each !== '');
+    const activation = key === undefined ? [] : namesIn(values.get(key));
+    // A section that has only its activation says nothing.
+    if (key !== undefined && values.size === 1) return [];
     return [{ ...contentOf(format, content, file), activation: activation.length === 0 ? undefined : activation }];
   });
 }
+
+/** Returns a section without one of its keys. */
+export const withoutKey = ({ content, format }: Content, key: string, file: string): Content =>
+  contentOf(format, format === 'yaml' ? withoutYamlKey(content, key) : plainProperties(content, key), file);
 
 /** YAML that a Spring client reads from another store. @throws ImportError also for a document with a profile, which clients treat differently */
 export function unconditionalYaml(text: string, file: string): Content[] {

@@ -27,7 +27,7 @@ const FLAG =
 
 it.each([
   ['version: 1.10', 'would lose its spelling'],
-  ['rate-limiter: { version: 1.0 }', 'would lose its spelling'],
+  ['rate-limiter: { version: 1.20 }', 'would lose its spelling'],
   ['generate: 3.10', 'would lose its spelling'],
   ['commit: [12e3]', 'would lose its spelling'],
   ['express: off', 'is a boolean'],
@@ -51,11 +51,11 @@ it("refuses TOML's quoted key beside the same dotted one", async () => {
 
 it('lets a stored value that would now be refused stay beside a change', async () => {
   await publish('proxy: { host: a }', { scope: 'shop' });
-  await publish('tag: 1.0\nproxy: null', { force: true });
+  await publish('tag: 1.30\nproxy: null', { force: true });
   await set('n', '1');
-  const changes = [{ name: 'renamed', format: 'yaml', content: 'tag: 1.0\nsmall: 1.5e-3' }] as const;
+  const changes = [{ name: 'renamed', format: 'yaml', content: 'tag: 1.30\nsmall: 1.5e-3' }] as const;
   await stage.run(store.publish({ scope: SCOPE, changes }));
-  await expect(publish('tag: 1.0\nproxy: null\nv: "1.10"\nn: 0.5')).resolves.toBeDefined();
+  await expect(publish('tag: 1.30\nversion: 1.0\nproxy: null\nv: "1.10"\nn: 0.5')).resolves.toBeDefined();
 });
 
 it('takes trailing zeros where the name says that the number is a quantity', async () => {

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { parseInBackground } from '../records/content-cache.js';
 import { Pace } from '../values/background/pace.js';
 import { budgetOf } from '../values/background/run-in-background.js';
-import { overridesDocument, overrideWarning } from '../values/effective.js';
+import { overridesDocument, overrideWarning, seesProfile } from '../values/effective.js';
 import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
 import { InvalidInputError } from '../values/errors.js';
 import { hasEmptyShare } from '../values/flags.js';
@@ -29,8 +29,8 @@ const OLD_FALSE = /\b(?:[Oo]ff|[Nn]o)\b/u;
 /** Spring reads these keys as words, of which `off` is one. */
 const NAMES_WORD = /\bbanner-mode$|^\/logging[./]level\b/u;
 const NAMES_VARIANT = /^\/(?:flags|\$evaluators)\b.*\/(?:defaultVariant$|targeting\/|\d)/u;
-/** Nothing but a number is written so. */
-const SCIENTIFIC = /^-?\d\.\d+e[-+]\d+$/iu;
+/** Nothing but a number is written with such an exponent, and `1.0` is the same version as `1`. */
+const NOTHING_LOST = /^-?(?:\d\.\d+e[-+]\d+|\d+\.0+)$/iu;
 const MAY_BE_DOUBTFUL = /null|~|:\s*$|fractional|"(?:true|false)"|'(?:true|false)'|\b(?:yes|no|on|off)\b/imu;
 
 export interface Surroundings {
@@ -58,7 +58,9 @@ export async function checkEffect(document: EncryptableDocument, around: Surroun
   for (const other of stronger) {
     const [hiding, own] = [await reader.keysOf(other), await reader.keysOf(authored.get(documentId(other)))];
     // An override is how a profile keeps its own value, but an emergency is meant for every replica.
-    const missed = profilesInUse.filter((each) => each.includes(other.profile!)).length;
+    const missed = profilesInUse.filter(
+      (each) => other.profile !== undefined && seesProfile(each, other.profile),
+    ).length;
     const missesReplicas = missed > 0 && (isEmergency || missed === profilesInUse.length);
     for (const { name, old, value } of changed) {
       if (!hiding.has(name) || own.has(name) || isDeepStrictEqual(hiding.get(name), value)) continue;
@@ -172,7 +174,7 @@ export async function checkSpelling(
     typeof value === 'number'
       ? String(value) !== texts.get(pointer) &&
         !namesQuantity(pointer) &&
-        !SCIENTIFIC.test(texts.get(pointer) as string)
+        !NOTHING_LOST.test(texts.get(pointer) as string)
       : typeof value === 'string' &&
         texts.get(pointer) === 'false' &&
         OLD_FALSE.test(value) &&

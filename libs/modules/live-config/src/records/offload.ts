@@ -13,7 +13,7 @@ import {
 import { isEncrypted } from '../values/encryption/encrypted-value.js';
 import type { EncryptionKey, KeyRing } from '../values/encryption/key-ring.js';
 import { type NamedValue, namedValuesOf } from '../values/encryption/named-values.js';
-import { toStoredFormat } from '../values/formats/convert.js';
+import { hasExtensions, toStoredFormat } from '../values/formats/convert.js';
 import { byId, documentId, type Scope } from '../values/names.js';
 import type { ConfigValue } from '../values/tree.js';
 import { valueCache } from './content-cache.js';
@@ -43,7 +43,8 @@ export async function convertInBackground(
   document: string,
   budget: TimeBudget,
 ): ReturnType<typeof toStoredFormat> {
-  const isSmall = (format !== 'env' && format !== 'toml') || workOf('properties', content) <= 1;
+  const isConverted = format === 'env' || format === 'toml' || (format === 'json' && hasExtensions(content));
+  const isSmall = !isConverted || workOf('properties', content) <= 1;
   if (isSmall) return toStoredFormat(format, content, document);
   return runWithin({ kind: 'convert', format, content, document }, budget, document) as ReturnType<
     typeof toStoredFormat

@@ -43,12 +43,32 @@ export function mergeLevels(scopes: readonly (readonly LevelDocument[])[], profi
   return { documents, values: mergeLayers(trees) };
 }
 
+/** The documents of this profile apply to the subscribers that name none, as the sections of Spring's profile `default` do. */
+export const WITHOUT_PROFILE = 'without-profile';
+
+/** The documents of the profile `eu.and.prod` apply to the subscribers that name both. */
+export const profileOfPair = (one: string, other: string): string => [one, other].sort().join('.and.');
+
+/** Whether subscribers get a profile without naming it. */
+export const isImpliedProfile = (profile: string | undefined): boolean =>
+  profile === WITHOUT_PROFILE || profile?.includes('.and.') === true;
+
+/** Returns the profiles that a subscriber sees, the strongest last. A pair follows the later one of its profiles. */
+export const profilesInEffect = (named: readonly string[]): readonly string[] =>
+  named.length === 0
+    ? [WITHOUT_PROFILE]
+    : named.flatMap((profile, i) => [profile, ...named.slice(0, i).map((earlier) => profileOfPair(earlier, profile))]);
+
+/** Whether a subscriber that names these profiles sees a document of this one. */
+export const seesProfile = (named: readonly string[], profile: string | undefined): boolean =>
+  profile === undefined || profilesInEffect(named).includes(profile);
+
 /** Returns the documents of one scope that these profiles see, the strongest last. */
 export function inMergeOrder<Document extends DocumentKey>(
   documents: readonly Document[],
   profiles: readonly string[],
 ): Document[] {
-  return [undefined, ...profiles].flatMap((profile) =>
+  return [undefined, ...profilesInEffect(profiles)].flatMap((profile) =>
     documents.filter((document) => document.profile === profile).sort((a, b) => (a.name < b.name ? -1 : 1)),
   );
 }

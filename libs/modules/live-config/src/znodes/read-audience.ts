@@ -1,6 +1,7 @@
 import type { ReleaseRecord } from '../records/record.js';
 import type { ProcessFinder } from '../records/registered-process.js';
 import { type Audience, type Fleet, registryIdOf } from '../rollout/groups.js';
+import { isImpliedProfile } from '../values/effective.js';
 import type { Scope } from '../values/names.js';
 import type { ScopeReader } from './scope-reader.js';
 
@@ -22,7 +23,8 @@ export async function readAudience(
     const { documents } = await reader.record(level, current.stable, current.inline, signal);
     return documents.map(({ profile }) => profile);
   };
-  const changedProfiles = changes.map(({ profile }) => profile);
+  // No group is named after a profile that subscribers do not name, so its change counts as one for all.
+  const changedProfiles = changes.map(({ profile }) => (isImpliedProfile(profile) ? undefined : profile));
   const usedProfiles = new Map<string, ReadonlySet<string>>();
   let shared: (string | undefined)[] | undefined;
   for (const [application, subscribers] of fleet) {

@@ -5,6 +5,7 @@ import type { DocumentEntry, ReleaseRecord } from '../records/record.js';
 import { nextTurn, Pace, workOf } from '../values/background/pace.js';
 import { budgetOf } from '../values/background/run-in-background.js';
 import type { StoredDocument } from '../values/documents.js';
+import { seesProfile } from '../values/effective.js';
 import { documentId, type Scope } from '../values/names.js';
 import type { ScopeReader } from './scope-reader.js';
 
@@ -74,5 +75,5 @@ export async function readSchemas(
 }
 
 function isSeen(profile: string | undefined, profiles: readonly string[] | undefined): boolean {
-  return profile === undefined || profiles === undefined || profiles.includes(profile);
+  return profiles === undefined || seesProfile(profiles, profile);
 }

@@ -26,7 +26,7 @@ export const PROTECTED_VARIABLES = new RegExp(
 
 export type Variables = Readonly<Record<string, string>>;
 
-const VARIABLE = /^[\w-]+$/;
+const VARIABLE = /^[\w:-]+$/;
 
 /**
  * Returns the variables of a release: the values that are in no section.

@@ -23,7 +23,7 @@ import { checkRolloutSpec } from '../../records/rollout-spec.js';
 import type { ReleaseRequest } from '../../records/types.js';
 import { type Fleet, groupsOf } from '../../rollout/groups.js';
 import { budgetOf } from '../../values/background/run-in-background.js';
-import { type LevelDocument, mergeLevels } from '../../values/effective.js';
+import { type LevelDocument, mergeLevels, seesProfile } from '../../values/effective.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { InvalidInputError, LiveConfigError } from '../../values/errors.js';
 import { DeclaredKeys } from '../../values/keys/declared-keys.js';
@@ -309,7 +309,7 @@ function planOf(loaded: ComparedScope, step: number, invalid: readonly string[])
       : blocked;
   if (held !== undefined) errors.push(held);
   const instances = subscribers
-    .filter(({ profiles }) => documents.some(({ profile }) => profile === undefined || profiles.includes(profile)))
+    .filter(({ profiles }) => documents.some(({ profile }) => seesProfile(profiles, profile)))
     .map(({ instanceId }) => instanceId);
   const rolling = isRollingOut && desired !== undefined && { rollingOut: record.release };
   const notes = {

@@ -4,6 +4,7 @@ import { maskedDiffs } from '../../records/offload.js';
 import type { DocumentDiff } from '../../values/diff/documents.js';
 import type { EncryptableDocument } from '../../values/encryption/encrypted-document.js';
 import { InvalidInputError } from '../../values/errors.js';
+import { seesProfile } from '../../values/effective.js';
 import { checkScope, documentId } from '../../values/names.js';
 import type { PlannedRelease } from '../publishing/publisher.js';
 import { intentOf } from '../publishing/release-changes.js';
@@ -47,7 +48,7 @@ export async function planRelease(
   const { current } = await maker.reader.current(scope, signal);
   const context = { ...maker, scope, signal };
   const isAffected = (profiles: readonly string[]): boolean =>
-    release.changes.some(({ profile }) => profile === undefined || profiles.includes(profile));
+    release.changes.some(({ profile }) => seesProfile(profiles, profile));
   return {
     base: release.parent,
     rollbackOf: release.rollbackOf,

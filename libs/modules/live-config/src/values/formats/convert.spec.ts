@@ -3,7 +3,7 @@ import { toStoredFormat } from './convert.js';
 import { parseContent, parseNewContent } from './parse.js';
 import { parse } from 'dotenv';
 
-async function valuesOf(source: 'env' | 'toml', text: string): Promise<unknown> {
+async function valuesOf(source: 'env' | 'json' | 'toml', text: string): Promise<unknown> {
   const { format, content } = await toStoredFormat(source, text, 'main');
   return parseNewContent(format, content, 'main');
 }
@@ -26,6 +26,10 @@ describe('a .env file', () => {
     const text =
       'set -a\nAPP=Shop\nHI="${name}"\nFROM=\'${APP}\'\nKEY=${KEY}\nHASH=$2y$10$x\nJSON="{\\"b\\": 1}"\nDIR=C:\\dir\\\nA="a"b\nB: c\nC= # none\nD=`e`\n';
     expect(await valuesOf('env', text)).toEqual(parse(text));
+  });
+
+  it('has the names of .NET, which dotenv would drop', async () => {
+    expect(await valuesOf('env', '; note\nLogging:Level=1\nexport A')).toEqual({ 'Logging:Level': '1' });
   });
 
   it('resolves the references to its own variables, as dotenv-expand does', async () => {
@@ -65,6 +69,8 @@ describe('a .env file', () => {
     ['A="open\nB=2\n', 'A: dotenv would cut the value at the end of this line'],
     ['KEY=-----BEGIN KEY-----\nabc\n', 'KEY: dotenv would cut the value at the end of this line'],
     ['PASSWORD=ab#cd\n', 'main:1:12: PASSWORD: dotenv would cut the value at "#"'],
+    ['A=1\nlog level=debug\n', 'main:2:1: expected NAME=value'],
+    ['A=first\n  and second\n', 'main:2:1: expected NAME=value'],
     ['COLOR=#fff\n', 'COLOR: dotenv would cut the value at "#"'],
     ['URL=pg://${HOST}\nHOST=db\n', 'URL: it refers to a variable that no earlier line sets'],
     ['# corral-dialect: bash', 'must be shell, node or python'],
@@ -75,6 +81,13 @@ describe('a .env file', () => {
   ])('is rejected where a value would be lost: %j', async (text, message) => {
     await expect(valuesOf('env', text)).rejects.toThrow(message);
   });
+});
+
+it('stores JSON without its comments and last commas, so that every subscriber can read it', async () => {
+  const text = '// a\n{ "url": "http://x/*y*/", /* b\n */ "list": [1, /* c */ ], }';
+  expect(await valuesOf('json', text)).toEqual({ url: 'http://x/*y*/', list: [1] });
+  await expect(valuesOf('json', '{ // a\n "b": [,] }')).rejects.toThrow('main:2:8: expected a value');
+  await expect(valuesOf('json', '{ /* a }')).rejects.toThrow('ends with */');
 });
 
 describe('a TOML file', () => {

@@ -102,11 +102,14 @@ function reference(cursor: EnvCursor, literal: RegExp): string {
 const BLANK = /[^\S\n]*(?:#.*)?(?:\n|$)/uy;
 const DIALECT = /[^\S\n]*#\s*corral-dialect:[ \t]*(\S*)/uy;
 const NAME = /[^\S\n]*(?:export[ \t]+)?([\w.-]+)([ \t]*=[ \t]*)/uy;
-/** One assignment as dotenv finds it, with its value as it is written. */
+/** One assignment as dotenv finds it, with its value as it is written. .NET and Docker also read a name such as `Section:Key`. */
 const DOTENV =
-  /[^\S\n]*(?:export\s+)?([\w.-]+)(?:[ \t]*=|:[ \t])([ \t]*(["'`])(?:\\\3|(?!\3)[^])*\3(?=[ \t]*(?:#.*)?(?:\n|$))|[^#\n]*)/uy;
+  /[^\S\n]*(?:export\s+)?([\w.-]+(?::[\w.-]+)*)(?:[ \t]*=|:[ \t])([ \t]*(["'`])(?:\\\3|(?!\3)[^])*\3(?=[ \t]*(?:#.*)?(?:\n|$))|[^#\n]*)/uy;
 /** An escaped dollar sign, or a reference whose default may hold other references. */
 const REFERENCE = /\\\$|\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?::-((?:[^{}]|(?<=\$)\{[^{}]*\})*))?\})/gu;
+/** These lines have no value: a shell's options and exports, and the comments and headings of other formats. */
+const WITHOUT_VALUE =
+  /[^\S\n]*(?:set [-+]\w+(?: \w+)?|export(?: \w+)+|(?:;|\/\/).*|\[[^\]\n]*\])[^\S\n]*(?:#.*)?(?=\n|$)/uy;
 const REST_OF_LINE = /[^\n]*\n?/uy;
 /** A value that goes on in the next line, of which dotenv keeps only the first. */
 const UNFINISHED = /^(["'`])(?!.*\1)|^-----BEGIN [^-]*-----$|^[{[]$|\s\\$/u;
@@ -163,7 +166,7 @@ function expandOwnReferences(text: string, names: ReadonlySet<string>, cursor: C
   });
 }
 
-/** Reads one line. dotenv ignores a line that it does not understand, and so does this. Only a value that it would cut is refused. */
+/** Reads one line. A line that dotenv would drop, and a value that it would cut, are refused. */
 function readAsDotenv(cursor: Cursor, set: (name: string, raw: string) => void): void {
   const [, name, raw = '', quote] = cursor.take(DOTENV) ?? [];
   if (name !== undefined) {
@@ -173,7 +176,7 @@ function readAsDotenv(cursor: Cursor, set: (name: string, raw: string) => void):
     if (quote === undefined && UNFINISHED.test(raw.trim()))
       cursor.fail('dotenv would cut the value at the end of this line; put all of it between quotes');
     set(name, raw);
-  }
+  } else if (!cursor.take(WITHOUT_VALUE)) cursor.fail('expected NAME=value; correct this line, or begin it with #');
   cursor.take(REST_OF_LINE);
 }
 
