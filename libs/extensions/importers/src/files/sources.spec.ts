@@ -254,7 +254,7 @@ describe("the export of Apollo's portal", () => {
       'DEV/web+default+application.properties': items({ a: '1', b: '1' }),
       'DEV/web+eu+application.properties': items({ a: '2' }),
     });
-    expect(() => preserveValues(fromApollo(exported))).toThrow('web with profile eu: b has no value in the source');
+    expect(seen(fromApollo(exported), 'web eu')).toEqual({ a: '2' });
     expect(seen(fromApollo(exported, { cluster: 'eu' }), 'web')).toEqual({ a: '2' });
   });
 
