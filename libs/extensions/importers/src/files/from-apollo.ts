@@ -89,7 +89,7 @@ export function fromApollo(
     served: (application, [cluster = base]) =>
       application === undefined ? [] : namespacesOf(application, cluster).flatMap(([, own]) => own),
     remedy:
-      'A cluster of Apollo replaces a whole namespace, but a profile cannot remove values. Import each cluster by itself with --cluster.',
+      'A cluster of Apollo replaces a whole namespace, which a profile cannot always do. Import each cluster by itself with --cluster.',
     notes: noteOn(
       'imported as plain text, without values',
       texts.map(({ application, namespace }) => `${application}/${namespace}`),
