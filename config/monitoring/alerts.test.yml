@@ -482,6 +482,18 @@ tests:
         eval_time: 12m
         exp_samples: []
 
+  - name: a job is overdue during a restart, and later for long
+    interval: 1m
+    input_series:
+      - { series: 'corral_platform_jobs_overdue{instance="p1"}', values: '0x2 1x2 0x4 1x10' }
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname="CorralJobOverdue", alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertname="CorralJobOverdue", alertstate="firing"})'
+        eval_time: 18m
+        exp_samples: [{ labels: '{}', value: 1 }]
+
   - name: self-preservation keeps instances
     interval: 1m
     input_series:

@@ -203,6 +203,13 @@ groups:
         annotations:
           summary: 'The last run of {{ $value }} scheduled jobs failed or was abandoned'
           action: '"corral jobs" names each job with its error. The alert ends when the job next finishes, or after a day.'
+      - alert: CorralJobOverdue
+        expr: 'max(corral_platform_jobs_overdue) > 0'
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} scheduled jobs have passed their due time without a run'
+          action: '"corral jobs" says whether a run hangs, or no replica is running. The alert ends when the job runs, or after a day without a replica.'
       - alert: CorralSelfPreservation
         expr: 'max(corral_platform_instances_preserved) > 0'
         labels: { severity: warning }

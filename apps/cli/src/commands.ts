@@ -10,7 +10,7 @@ const EVERYDAY: readonly Row[] = [
     async () => (await import('./commands/service/service.js')).service,
   ],
   ['run', 'run, register and configure any process', async () => (await import('./commands/run/run.js')).runCommand],
-  ['jobs', 'list scheduled jobs and their last runs', async () => (await import('./commands/grants/jobs.js')).jobs],
+  ['jobs', 'list, run, pause and stop scheduled jobs', async () => (await import('./commands/jobs/jobs.js')).jobs],
   [
     'timeline',
     'show what happened, in order',

@@ -9,6 +9,7 @@ import type * as identity from '@corral/identity';
 import type * as config from '@corral/live-config';
 import type * as configInternal from '@corral/live-config/internal';
 import type * as mesh from '@corral/mesh';
+import type * as recipesInternal from '@corral/recipes/internal';
 import type * as registry from '@corral/registry';
 import type * as sharding from '@corral/sharding';
 import type { MeshStatus, ProxyStatus, ServicePolicy } from '@corral/xds';
@@ -95,6 +96,7 @@ declare module './transport/http/openapi/response.decorators.js' {
     MeshServicePolicy: ServicePolicy;
     MeshStatus: MeshStatus;
     JobList: api.JobList;
+    JobStatus: recipesInternal.JobStatus;
     NameList: api.NameList;
     NamespaceList: api.NamespaceList;
     NamespacePlan: config.NamespacePlan;

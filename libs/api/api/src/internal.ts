@@ -8,6 +8,8 @@ export * from './contract/config/rollouts.js';
 export * from './contract/config/scope.js';
 export * from './contract/coordination/coordination.js';
 export * from './contract/coordination/holdings.js';
+export * from './contract/coordination/job-claims.js';
+export * from './contract/coordination/job-control.js';
 export * from './contract/coordination/jobs.js';
 export {
   EVENT_KINDS,
@@ -48,6 +50,7 @@ export * from './contract/subject.js';
 export * from './direct/calls.js';
 export * from './direct/config.js';
 export * from './direct/coordination.js';
+export * from './direct/job-control.js';
 export * from './direct/failover.js';
 export { Evacuations } from './direct/fleet/evacuation/evacuations.js';
 export { guardedMayStop, mayStop, type MayStopOptions, type StopGuard } from './direct/fleet/stops/may-stop.js';

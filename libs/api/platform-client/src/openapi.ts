@@ -641,6 +641,48 @@ export interface paths {
     readonly put: { readonly body: components['schemas']['PermitsDto']; readonly 204: undefined };
   };
   readonly '/v1/jobs': { readonly get: { readonly 200: components['schemas']['JobList'] } };
+  readonly '/v1/jobs/{name}/claims': {
+    readonly post: {
+      readonly body: components['schemas']['JobClaimDto'];
+      readonly 200: {
+        readonly outcome: 'duplicate' | 'off' | 'paused' | 'unreported' | 'wait' | 'run';
+        readonly run?: {
+          readonly dueAtMs: number;
+          readonly state: 'running' | 'interrupted' | 'finished' | 'failed' | 'abandoned';
+          readonly attempt: number;
+          readonly process: string;
+          readonly host?: string;
+          readonly beganAtMs: number;
+          readonly endedAtMs?: number;
+          readonly error?: string;
+          readonly stack?: string;
+          readonly hasArguments?: boolean;
+          readonly requestedBy?: string;
+          readonly stoppedBy?: string;
+          readonly missedSinceMs?: number;
+          readonly claimId?: string;
+        };
+        readonly lease?: components['schemas']['HeldLease'];
+      };
+    };
+  };
+  readonly '/v1/jobs/{name}/leases/{leaseId}/outcome': {
+    readonly put: { readonly body: components['schemas']['StoredRunDto']; readonly 204: undefined };
+  };
+  readonly '/v1/jobs/{name}/orders/watch': {
+    readonly get: {
+      readonly 200: undefined;
+      readonly event: {
+        readonly id: string;
+        readonly event: 'full';
+        readonly data: {
+          readonly needsSchedule: boolean;
+          readonly waitingSinceMs?: number;
+          readonly stop?: { readonly dueAtMs: number; readonly author: string; readonly isForced: boolean };
+        };
+      };
+    };
+  };
   readonly '/v1/jobs/{name}/runs': {
     readonly put: { readonly body: components['schemas']['StoredRunDto']; readonly 204: undefined };
   };
@@ -654,10 +696,16 @@ export interface paths {
           readonly state: 'running' | 'interrupted' | 'finished' | 'failed' | 'abandoned';
           readonly attempt: number;
           readonly process: string;
+          readonly host?: string;
           readonly beganAtMs: number;
           readonly endedAtMs?: number;
           readonly error?: string;
+          readonly stack?: string;
           readonly hasArguments?: boolean;
+          readonly requestedBy?: string;
+          readonly stoppedBy?: string;
+          readonly missedSinceMs?: number;
+          readonly claimId?: string;
         }[];
         readonly isHostEvacuated?: boolean;
       };
@@ -676,6 +724,22 @@ export interface paths {
     readonly put: { readonly body: components['schemas']['JobRunDto']; readonly 204: undefined };
   };
   readonly '/v1/jobs/{name}/leases/{leaseId}': { readonly delete: { readonly 204: undefined } };
+  readonly '/v1/jobs/{name}/status': { readonly get: { readonly 200: components['schemas']['JobStatus'] } };
+  readonly '/v1/jobs/{name}/run': { readonly post: { readonly 200: components['schemas']['JobStatus'] } };
+  readonly '/v1/jobs/{name}/pause': {
+    readonly post: {
+      readonly body: components['schemas']['PauseJobDto'];
+      readonly 200: components['schemas']['JobStatus'];
+    };
+  };
+  readonly '/v1/jobs/{name}/resume': { readonly post: { readonly 200: components['schemas']['JobStatus'] } };
+  readonly '/v1/jobs/{name}/stop': {
+    readonly post: {
+      readonly body: components['schemas']['StopJobDto'];
+      readonly 200: components['schemas']['JobStatus'];
+    };
+  };
+  readonly '/v1/jobs/{name}/forget': { readonly post: { readonly 200: components['schemas']['JobStatus'] } };
   readonly '/v1/failover': { readonly get: { readonly 200: components['schemas']['FailoverGroupList'] } };
   readonly '/v1/failover/{group}/switchover': {
     readonly post: {
@@ -1394,7 +1458,8 @@ export interface components {
     };
     readonly FollowDto: {
       readonly key: string;
-      readonly kind: 'config' | 'subscription' | 'service' | 'election' | 'failover' | 'candidates' | 'shards' | 'name';
+      readonly kind:
+        'config' | 'subscription' | 'service' | 'election' | 'failover' | 'candidates' | 'shards' | 'name' | 'job';
       readonly request: { readonly [key: string]: unknown };
       readonly caller?: string;
       readonly revision?: string;
@@ -1417,17 +1482,53 @@ export interface components {
       readonly permits: number;
     };
     readonly PermitsDto: { readonly permits: number };
+    readonly JobCallDto: {
+      readonly firedAtMs: number;
+      readonly hasSchedule?: boolean;
+      readonly intervalMs?: number;
+      readonly sinceLastCallMs?: number;
+      readonly isScheduled?: boolean;
+      readonly hasArguments?: boolean;
+    };
+    readonly JobScheduleDto: {
+      readonly kind: 'cron' | 'interval' | 'caller' | 'none';
+      readonly cron?: string;
+      readonly timeZone?: string;
+      readonly intervalMs?: number;
+      readonly catchesUp: boolean;
+      readonly isRunnable: boolean;
+    };
+    readonly CronTimesDto: { readonly nextMs: number; readonly lastMs?: number; readonly previousMs?: number };
+    readonly JobClaimDto: {
+      readonly id: string;
+      readonly process: string;
+      readonly host: string;
+      readonly ttlMs: number;
+      readonly nowMs: number;
+      readonly uptimeMs: number;
+      readonly attemptsMax: number;
+      readonly ageMsMax: number;
+      readonly call?: components['schemas']['JobCallDto'];
+      readonly schedule?: components['schemas']['JobScheduleDto'];
+      readonly cronTimes?: components['schemas']['CronTimesDto'];
+      readonly yieldMs?: number;
+      readonly hasAwaitedReport?: boolean;
+    };
     readonly StoredRunDto: {
       readonly dueAtMs: number;
       readonly state: 'running' | 'interrupted' | 'finished' | 'failed' | 'abandoned';
       readonly attempt: number;
       readonly process: string;
+      readonly host?: string;
       readonly beganAtMs: number;
       readonly endedAtMs?: number;
       readonly error?: string;
+      readonly stack?: string;
       readonly hasArguments?: boolean;
     };
     readonly JobRunDto: { readonly dueAtMs: number };
+    readonly PauseJobDto: { readonly forMs?: number };
+    readonly StopJobDto: { readonly force?: boolean };
     readonly SwitchoverDto: {
       readonly to?: string;
       readonly askedBy?: string;
@@ -1762,7 +1863,7 @@ export interface components {
     readonly ChangeList: {
       readonly changes: readonly {
         readonly atMs: number;
-        readonly kind: 'application' | 'service' | 'failover-group' | 'shard-group' | 'znode' | 'session';
+        readonly kind: 'application' | 'service' | 'failover-group' | 'shard-group' | 'job' | 'znode' | 'session';
         readonly name: string;
         readonly text: string;
         readonly by?: string;
@@ -2353,16 +2454,66 @@ export interface components {
         readonly lastRunMs: number;
         readonly runs: readonly {
           readonly dueAtMs: number;
-          readonly state: 'running' | 'interrupted' | 'finished' | 'failed' | 'abandoned';
           readonly attempt: number;
           readonly process: string;
+          readonly host?: string;
           readonly beganAtMs: number;
           readonly endedAtMs?: number;
           readonly error?: string;
+          readonly stack?: string;
           readonly hasArguments?: boolean;
+          readonly requestedBy?: string;
+          readonly stoppedBy?: string;
+          readonly missedSinceMs?: number;
+          readonly state: 'running' | 'interrupted' | 'finished' | 'failed' | 'abandoned' | 'stopped' | 'waiting';
         }[];
+        readonly schedule?: {
+          readonly kind: 'cron' | 'interval' | 'caller' | 'none';
+          readonly cron?: string;
+          readonly timeZone?: string;
+          readonly intervalMs?: number;
+          readonly catchesUp: boolean;
+          readonly isRunnable: boolean;
+        };
+        readonly nextDueAtMs?: number;
+        readonly missedSinceMs?: number;
+        readonly pause?: { readonly author: string; readonly sinceMs: number; readonly untilMs?: number };
+        readonly isLocked?: boolean;
+        readonly problems?: readonly { readonly kind: 'failed' | 'overdue' | 'paused'; readonly text: string }[];
         readonly instances?: readonly { readonly id: string; readonly service: string; readonly host?: string }[];
       }[];
+    };
+    readonly JobStatus: {
+      readonly name: string;
+      readonly lastRunMs: number;
+      readonly runs: readonly {
+        readonly dueAtMs: number;
+        readonly attempt: number;
+        readonly process: string;
+        readonly host?: string;
+        readonly beganAtMs: number;
+        readonly endedAtMs?: number;
+        readonly error?: string;
+        readonly stack?: string;
+        readonly hasArguments?: boolean;
+        readonly requestedBy?: string;
+        readonly stoppedBy?: string;
+        readonly missedSinceMs?: number;
+        readonly state: 'running' | 'interrupted' | 'finished' | 'failed' | 'abandoned' | 'stopped' | 'waiting';
+      }[];
+      readonly schedule?: {
+        readonly kind: 'cron' | 'interval' | 'caller' | 'none';
+        readonly cron?: string;
+        readonly timeZone?: string;
+        readonly intervalMs?: number;
+        readonly catchesUp: boolean;
+        readonly isRunnable: boolean;
+      };
+      readonly nextDueAtMs?: number;
+      readonly missedSinceMs?: number;
+      readonly pause?: { readonly author: string; readonly sinceMs: number; readonly untilMs?: number };
+      readonly isLocked?: boolean;
+      readonly problems?: readonly { readonly kind: 'failed' | 'overdue' | 'paused'; readonly text: string }[];
     };
     readonly NameList: { readonly names: readonly string[] };
     readonly NamespaceList: { readonly namespaces: readonly string[] };

@@ -10,6 +10,6 @@ export type { Corral, LockOptions, RegisterOptions } from './corral.js';
 export type { ActiveMethodOptions } from './duties/candidacy.js';
 export type { KeyOwner, OwnerOptions } from './duties/role-holders.js';
 export type { ExclusiveOptions, JobLimits, SkipReason } from './jobs/job-limits.js';
-export type { FiringGrant } from './jobs/plan-run.js';
+export type { FiringGrant } from './jobs/firing-grant.js';
 export type { JobOptions } from './names/job-scope.js';
 export type { Readiness, ReadinessOptions } from './registration/readiness.js';

@@ -26,6 +26,7 @@ export * from './http/route-fetch.js';
 export * from './http/service-routes.js';
 export * from './jobs/exclusive-jobs.js';
 export * from './jobs/job-limits.js';
+export * from './jobs/job-timing.js';
 export * from './lifecycle/background-work.js';
 export * from './lifecycle/corral-process.js';
 export * from './lifecycle/finish-work.js';

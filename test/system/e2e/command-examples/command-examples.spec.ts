@@ -65,6 +65,8 @@ const ENDLESS = /^corral (?:watch|service watch|service register|timeline .*--fo
 /** These functions create what an example needs before it runs. */
 const BEFORE: Readonly<Record<string, (stage: Stage) => Promise<unknown>>> = {
   'corral create /shop/price 10 --parents': ({ client }) => client.deleteRecursive('/shop'),
+  'corral jobs list': (stage) => stage.startJob(),
+  'corral jobs stop billing.nightly-report': (stage) => stage.beginLongRun(),
   'corral stat /shop/price': (stage) => stage.makeZnodes(),
   'corral service deregister orders-db primary': () =>
     commands.run(['service', 'register', 'orders-db', '127.0.0.1:5432', '--static', '--id', 'primary']),

@@ -4,8 +4,10 @@ import { Failover, FailoverGroup } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
 import { formatSessionId } from '@corral/primitives';
 import { Registry } from '@corral/registry';
+import { connect, type Corral } from '@corral/sdk';
 import { SessionlessSubscribers } from '@corral/serving';
 import { ShardGroup, ShardWorker } from '@corral/sharding';
+import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { until } from '../../../harness/until.js';
@@ -30,6 +32,7 @@ export class Stage {
   /** The connect string of the ensemble. */
   readonly servers: string;
   readonly #others: Client[] = [];
+  #billing: Corral | undefined;
 
   private constructor(client: Client, servers: string) {
     this.client = client;
@@ -108,6 +111,20 @@ export class Stage {
     hosted.close();
   }
 
+  /** Starts a replica with a job, and calls the job once, which declares it. */
+  async startJob(): Promise<void> {
+    this.#billing = await connect({ client: this.client });
+    await this.#billing.job('billing.nightly-report', () => undefined, { scope: 'cluster', hasSchedule: true })();
+  }
+
+  /** Replaces the job with one that runs until it is stopped. */
+  async beginLongRun(): Promise<void> {
+    await new Promise<void>((begun) => {
+      const action = ({ signal }: { signal: AbortSignal }) => (begun(), once(signal, 'abort'));
+      void this.#billing!.job('billing.nightly-report', action, { scope: 'cluster', hasSchedule: false })();
+    });
+  }
+
   /** The id of a session that may be closed. */
   async idleSession(): Promise<string> {
     const client = await Client.connect(this.servers);
@@ -121,6 +138,7 @@ export class Stage {
   }
 
   async close(): Promise<void> {
+    await this.#billing?.close();
     await Promise.all([this.client, ...this.#others].map((client) => client.close()));
   }
 }

@@ -9,6 +9,8 @@ const BODY_BYTES_MAX = 65_536;
 /** Only the bodies of these operations are reports of a process, in which unknown fields are ignored. */
 const REPORTS = [
   'acknowledgeRelease',
+  'claimJobRun',
+  'finishJobRun',
   'recordJobRun',
   'reportCaller',
   'reportCheck',

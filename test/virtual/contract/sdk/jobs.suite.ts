@@ -154,14 +154,11 @@ describe('jobs', () => {
 
   describe.each(['session', 'urls'] as const)('of a worker without a port on an evacuated host, with %s,', (way) => {
     const log: string[] = [];
-    const on = <T>(host: string, action: () => Promise<T>): Promise<T> => {
-      process.env['CORRAL_HOST_NAME'] = host;
-      return two.stage.wait(action());
-    };
     async function worker(host: string, options: ExclusiveOptions) {
+      process.env['CORRAL_HOST_NAME'] = host;
       const { corral } = await start(way, host);
       const job = corral.job('shop-bill', () => log.push(host), { scope: 'cluster', ...options });
-      return () => on(host, job);
+      return () => two.stage.wait(job());
     }
     beforeEach(async () => {
       log.length = 0;
@@ -191,7 +188,8 @@ describe('jobs', () => {
       await a();
       await two.stage.sleep(10_000);
       expect([log, await runs()]).toMatchObject([[], [{ state: 'interrupted' }]]);
-      await on('b', () => worker('b', { hasSchedule: true }).then(() => two.stage.sleep(10_000)));
+      await worker('b', { hasSchedule: true });
+      await two.stage.sleep(10_000);
       await two.as('operator').send('DELETE', '/v1/evacuations/a');
       await a();
       expect(log).toEqual(['b', 'a']);

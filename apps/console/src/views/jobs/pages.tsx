@@ -1,7 +1,6 @@
-import { Skeleton, Text } from '@mantine/core';
+import { Alert, Code, Skeleton, Text } from '@mantine/core';
 import { Route } from 'wouter';
 import { path } from '../../common/api/request.js';
-import type { JobList } from '../../common/api/types.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Ago } from '../../common/ui/ago.js';
@@ -9,18 +8,29 @@ import { Dot } from '../../common/ui/dot.js';
 import { RowLink } from '../../common/ui/link.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
+import { describeTime } from '../../common/ui/time.js';
 import { toView } from '../../common/ui/to-view.js';
+import { JobActions } from './job-actions.js';
+import { describeRun, describeSchedule, type Job, NextDue, type Run } from './job-words.js';
 
-type Job = JobList['jobs'][number];
 type Instance = NonNullable<Job['instances']>[number];
-type Row = Partial<Job['runs'][number]> & {
+type Row = Partial<Run> & {
+  readonly job: Job;
   readonly name: string;
   readonly dueAtMs: number;
   readonly instance: Instance | undefined;
 };
 
 const REFRESH_MS = 3_000;
-const COLORS = { running: 'blue', interrupted: 'yellow', finished: 'teal', failed: 'red', abandoned: 'red' } as const;
+const COLORS = {
+  waiting: 'yellow',
+  running: 'blue',
+  interrupted: 'yellow',
+  stopped: 'gray',
+  finished: 'teal',
+  failed: 'red',
+  abandoned: 'red',
+} as const;
 
 const NAME: Column<Row> = {
   name: 'job',
@@ -39,7 +49,8 @@ const RUN_COLUMNS: readonly Column<Row>[] = [
     title: 'State',
     width: 110,
     sortBy: ({ state = '' }) => state,
-    cell: ({ state }) => (state === undefined ? 'not recorded' : <Dot color={COLORS[state]}>{state}</Dot>),
+    cell: ({ dueAtMs, state }) =>
+      state === undefined ? dueAtMs === 0 ? 'no run yet' : 'not recorded' : <Dot color={COLORS[state]}>{state}</Dot>,
   },
   {
     name: 'due',
@@ -66,9 +77,10 @@ const RUN_COLUMNS: readonly Column<Row>[] = [
     title: 'Host',
     width: 120,
     isExtra: true,
-    isIn: ({ instance }) => instance?.host !== undefined,
-    sortBy: ({ instance }) => instance?.host,
-    cell: ({ instance: { host } = {} }) => host && <RowLink to={toView(path`/hosts/${host}`)}>{host}</RowLink>,
+    isIn: ({ host }) => host !== undefined,
+    sortBy: ({ host }) => host,
+    cell: ({ host, instance }) =>
+      instance?.host === undefined ? host : <RowLink to={toView(path`/hosts/${instance.host}`)}>{host}</RowLink>,
   },
   { name: 'attempt', title: 'Attempt', width: 90, isExtra: true, cell: ({ attempt }) => attempt },
   {
@@ -81,56 +93,95 @@ const RUN_COLUMNS: readonly Column<Row>[] = [
   },
   {
     name: 'error',
-    title: 'Error',
+    title: 'Note',
     width: '25%',
     isExtra: true,
+    isIn: (run) => describeRun(run) !== '',
+    cell: (run) => <span title={describeRun(run)}>{describeRun(run)}</span>,
+  },
+];
+
+const runColumn = (wanted: string): Column<Row> => RUN_COLUMNS.find(({ name }) => name === wanted)!;
+
+/** The list of jobs leaves the details of a run to the job's page. */
+const JOB_COLUMNS: readonly Column<Row>[] = [
+  NAME,
+  { name: 'schedule', title: 'Schedule', isExtra: true, cell: ({ job }) => describeSchedule(job) },
+  {
+    name: 'next',
+    title: 'Next',
+    width: 100,
+    sortBy: ({ job }) => job.nextDueAtMs ?? Infinity,
+    cell: ({ job }) => <NextDue job={job} />,
+  },
+  { ...runColumn('state'), title: 'Last run' },
+  { ...runColumn('due'), isExtra: true },
+  {
+    ...runColumn('error'),
+    title: 'Error',
     isIn: ({ error }) => error !== undefined,
     cell: ({ error }) => <span title={error}>{error}</span>,
   },
 ];
-/** The list of jobs gives the room of the attempt to the name, and on a phone that of the process too. */
-const JOB_COLUMNS = [
-  NAME,
-  ...RUN_COLUMNS.filter(({ name }) => name !== 'attempt').map((each) =>
-    each.name === 'process' ? { ...each, isExtra: true } : each,
-  ),
-];
+
+function rowOf(job: Job, run: Run | undefined): Row {
+  const instance = job.instances?.find(({ id }) => id === run?.process);
+  return { job, name: job.name, dueAtMs: job.lastRunMs, ...run, instance, host: instance?.host ?? run?.host };
+}
+
+/** What an operator must know of a job before its runs. */
+function JobNotices({ job: { missedSinceMs, pause, problems = [], runs } }: { readonly job: Job }): React.JSX.Element {
+  const [last] = runs;
+  const overdue = problems.find(({ kind }) => kind === 'overdue');
+  return (
+    <>
+      {overdue !== undefined && <Alert color="red">This job is {overdue.text}.</Alert>}
+      {pause !== undefined && (
+        <Alert color="yellow" title="This job is paused">
+          Paused by {pause.author} <Ago atMs={pause.sinceMs} />, until{' '}
+          {pause.untilMs === undefined ? 'someone resumes it' : describeTime(pause.untilMs)}.
+        </Alert>
+      )}
+      {missedSinceMs !== undefined && <Text>The firings since {describeTime(missedSinceMs)} were missed.</Text>}
+      {last?.error !== undefined && <Text style={{ overflowWrap: 'anywhere' }}>Last error: {last.error}</Text>}
+      {last?.stack !== undefined && <Code block>{last.stack}</Code>}
+    </>
+  );
+}
 
 /** All jobs with their last run, or all stored runs of one job. */
-function JobsPage({ job }: { readonly job: string | undefined }): React.JSX.Element {
+function JobsPage({ name }: { readonly name: string | undefined }): React.JSX.Element {
   const { data, problem } = useAnswer('/v1/jobs', { refreshMs: REFRESH_MS });
-  const rows = data?.jobs.flatMap(({ instances, lastRunMs, name, runs }): Row[] => {
-    const rowOf = (run: Job['runs'][number] | undefined): Row => ({
-      name,
-      dueAtMs: lastRunMs,
-      ...run,
-      instance: instances?.find(({ id }) => id === run?.process),
-    });
-    if (job === undefined) return [rowOf(runs[0])];
-    return name === job ? runs.map(rowOf) : [];
-  });
+  const job = data?.jobs.find((each) => each.name === name);
+  const runRows = data && (job?.runs.map((run) => rowOf(job, run)) ?? []);
+  const rows = name === undefined ? data?.jobs.map((each) => rowOf(each, each.runs[0])) : runRows;
+  const summary = job && (
+    <>
+      <Text c="dimmed">{describeSchedule(job)}</Text>
+      <NextDue job={job} />
+    </>
+  );
   return (
     <Page
-      title={job ?? 'Jobs'}
-      up={job && 'All jobs'}
-      info={job === undefined ? 'The last run of each scheduled job.' : undefined}
+      title={name ?? 'Jobs'}
+      up={name && 'All jobs'}
+      info={name === undefined ? 'The schedule and the last run of each job.' : summary}
+      actions={job && <JobActions job={job} />}
     >
       <ProblemNotice problem={problem} />
-      {job !== undefined && rows?.[0]?.error !== undefined && (
-        <Text style={{ overflowWrap: 'anywhere' }}>Last error: {rows[0].error}</Text>
-      )}
+      {job !== undefined && <JobNotices job={job} />}
       {rows === undefined && problem === undefined && <Skeleton h={200} />}
-      {rows?.length === 0 && <Text c="dimmed">No run is recorded. A job appears here when it first fires.</Text>}
+      {rows?.length === 0 && (
+        <Text c="dimmed">No run is recorded. {job === undefined && 'A job appears here when its service starts.'}</Text>
+      )}
       {rows !== undefined && rows.length > 0 && (
         <Table
-          label={job === undefined ? 'Jobs' : 'Runs'}
+          label={name === undefined ? 'Jobs' : 'Runs'}
           rows={rows}
-          columns={job === undefined ? JOB_COLUMNS : RUN_COLUMNS}
-          keyOf={({ dueAtMs, name }) => `${name} ${dueAtMs}`}
-          textOf={({ error, instance, name, process, state }) =>
-            [name, state, process, instance?.host, error].join(' ')
-          }
-          sorting={job === undefined ? 'job' : '-due'}
+          columns={name === undefined ? JOB_COLUMNS : RUN_COLUMNS}
+          keyOf={(row) => `${row.name} ${row.dueAtMs}`}
+          textOf={(row) => [row.name, row.state, row.process, row.host, row.error].join(' ')}
+          sorting={name === undefined ? 'job' : '-due'}
         />
       )}
     </Page>
@@ -139,5 +190,5 @@ function JobsPage({ job }: { readonly job: string | undefined }): React.JSX.Elem
 
 /** `/jobs` and `/jobs/{name}`. The router leaves the colons of a name encoded. */
 export default function JobsPages(): React.JSX.Element {
-  return <Route path="/:job?">{({ job }) => <JobsPage key={job} job={job?.replaceAll('%3A', ':')} />}</Route>;
+  return <Route path="/:job?">{({ job }) => <JobsPage key={job} name={job?.replaceAll('%3A', ':')} />}</Route>;
 }

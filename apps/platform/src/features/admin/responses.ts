@@ -68,7 +68,7 @@ export interface EnsembleSeries {
 }
 
 /** What a change is about. */
-export type ChangedKind = 'application' | 'service' | 'failover-group' | 'shard-group' | 'znode' | 'session';
+export type ChangedKind = 'application' | 'service' | 'failover-group' | 'shard-group' | 'job' | 'znode' | 'session';
 
 /** A recent change. */
 export interface ChangeView {

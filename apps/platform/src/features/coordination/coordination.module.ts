@@ -1,4 +1,4 @@
-import { COORDINATION, HOLDING_KINDS, HOLDINGS, JOBS } from '@corral/api/internal';
+import { COORDINATION, HOLDING_KINDS, HOLDINGS, JOB_CONTROL, JOBS } from '@corral/api/internal';
 import { GrantLeases } from '@corral/serving';
 import { Inject, Module, type OnApplicationBootstrap, type OnApplicationShutdown } from '@nestjs/common';
 import type { Logger } from 'pino';
@@ -15,6 +15,8 @@ import { RegistryModule } from '../registry/registry.module.js';
 import { CoordinationService } from './coordination.service.js';
 import { HoldersFeeds } from './holders-feed.js';
 import { HoldingsService } from './holdings.service.js';
+import { JobControlService } from './job-control.service.js';
+import { JobOrdersFeeds } from './job-orders-feed.js';
 import { JobsService } from './jobs.service.js';
 
 /** Locks, semaphores and elections, held by leases, for programs in any language. */
@@ -26,6 +28,7 @@ import { JobsService } from './jobs.service.js';
     grpcController(HOLDINGS.lock, HoldingsService),
     ...apiControllers(COORDINATION, CoordinationService),
     ...apiControllers(JOBS, JobsService),
+    ...apiControllers(JOB_CONTROL, JobControlService),
   ],
   providers: [
     {
@@ -40,9 +43,11 @@ import { JobsService } from './jobs.service.js';
     HoldersFeeds,
     HoldingsService,
     CoordinationService,
+    JobOrdersFeeds,
     JobsService,
+    JobControlService,
   ],
-  exports: [GrantLeases, HoldingsService],
+  exports: [GrantLeases, HoldingsService, JobsService],
 })
 export class CoordinationModule implements OnApplicationBootstrap, OnApplicationShutdown {
   constructor(

@@ -10,7 +10,8 @@ import {
   theLock,
   znodeOf,
 } from '@corral/api/internal';
-import { type GrantLease, LeaseEndedError } from '@corral/presence';
+import { type GrantLease, LeaseEndedError, type LeaseTerms } from '@corral/presence';
+import type { Grant } from '@corral/recipes';
 import { GrantLeases, ownerOf, readable } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import { Injectable } from '@nestjs/common';
@@ -96,8 +97,13 @@ export class HoldingsService extends ApiService<HoldingOperations> {
     const { host, id, owner, ttlMs, waitMs = 0 } = request;
     const limited = waitMs === 0 ? AbortSignal.any([signal, this.ensemble.deadline()]) : signal;
     const grant = await obtainGrant(this.ensemble.client, { ...request, ...holdable, waitMs }, limited);
+    return this.keep(grant, { id, owner, host, ttlMs }, signal);
+  }
+
+  /** Turns a grant of this platform's session into a lease of the caller. */
+  async keep(grant: Grant, terms: LeaseTerms, signal: AbortSignal): Promise<HeldLease> {
     const askedAtMs = this.ensemble.clock.nowMs();
-    const keeping = this.leases.keep(grant, { id, owner, host, ttlMs });
+    const keeping = this.leases.keep(grant, terms);
     try {
       const lease = await this.ensemble.within(keeping);
       signal.throwIfAborted();

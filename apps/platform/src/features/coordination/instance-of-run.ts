@@ -1,5 +1,5 @@
 /**
- * Finds the instance that has the name of a run's process. A run does not store its host.
+ * Finds the instance that has the name of a run's process. A run does not store its service.
  * Two services may use the same id, and then only the job's own service counts.
  */
 export function instanceOfRun<Instance extends { readonly service: string }>(

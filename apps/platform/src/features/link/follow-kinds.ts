@@ -8,6 +8,7 @@ import type { Call, Watcher } from '../../core/operations/call.js';
 import { AuditTrail, pathOf } from '../../core/security/audit-trail.js';
 import { SubscriptionsService } from '../config/subscriptions/subscriptions.service.js';
 import { HoldingsService } from '../coordination/holdings.service.js';
+import { JobsService } from '../coordination/jobs.service.js';
 import { CandidatesService } from '../failover/candidates.service.js';
 import { GroupsService } from '../failover/failover.service.js';
 import { NamesService } from '../names/names.module.js';
@@ -20,6 +21,7 @@ export class FollowKinds {
   @Inject(SubscriptionsService) readonly subscriptions!: SubscriptionsService;
   @Inject(InstancesService) readonly instances!: InstancesService;
   @Inject(HoldingsService) private readonly holdings!: HoldingsService;
+  @Inject(JobsService) private readonly jobs!: JobsService;
   @Inject(GroupsService) private readonly groups!: GroupsService;
   @Inject(CandidatesService) private readonly candidates!: CandidatesService;
   @Inject(OwnersService) private readonly owners!: OwnersService;
@@ -50,6 +52,8 @@ export class FollowKinds {
         return candidates.start(call, 'znodes', candidates.check('znodes', request));
       case 'shards':
         return owners.start(call, 'watch', owners.check('watch', request), watcher);
+      case 'job':
+        return this.jobs.start(call, 'watchOrders', this.jobs.check('watchOrders', request), watcher);
       case 'name':
         return names.start(call, 'watchUsers', names.check('watchUsers', request), watcher);
     }

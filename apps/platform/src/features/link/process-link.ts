@@ -34,7 +34,7 @@ const TICK = { everyMs: 200, waitMsMin: 2000 };
  * While a fleet returns, these watches of a new link wait for a later message. A leader that is elected during
  * the overload would soon lose its lease, and its requests would delay everyone's instances and configuration.
  */
-const POSTPONED = { kinds: ['election', 'name'], forMsMax: 15_000 };
+const POSTPONED = { kinds: ['election', 'name', 'job'], forMsMax: 15_000 };
 /** A link counts as one stream for each so many watches, so that the limits on streams still bound the memory. */
 const FOLLOWS_PER_STREAM = 16;
 /** An answer takes no further watch's events beyond this size. They are news for the next message. */

@@ -15,10 +15,12 @@ import {
   pluralOf,
   termsOf,
 } from '../contract/coordination/coordination.js';
+import { JOB_CONTROL } from '../contract/coordination/job-control.js';
 import type { ContenderInfo } from '../contract/coordination/responses.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
 import type { OpenHandles } from '../open-handles.js';
-import { type Actor, DirectCalls, type Implementation } from './calls.js';
+import { type Actor, DirectCalls, type DirectParts, type Implementation } from './calls.js';
+import { jobControlOperations } from './job-control.js';
 import { namesBelow } from './names-below.js';
 import { TRY_AGAIN } from './problems.js';
 
@@ -27,10 +29,12 @@ export const coordinationOperations = (client: Client): Implementation<Coordinat
     new Semaphore(client, znodeOf({ kind: 'semaphore', name }), { permits }).resize(permits, { signal }),
 });
 
-export function directCoordination(client: Client, actor: Actor, handles: OpenHandles): CoordinationApi {
+export function directCoordination(parts: DirectParts, actor: Actor, handles: OpenHandles): CoordinationApi {
+  const { client } = parts;
   const calls = new DirectCalls(client, actor, coordinationProblem);
   return {
     ...calls.operations(COORDINATION, coordinationOperations(client)),
+    ...calls.operations(JOB_CONTROL, jobControlOperations(parts)),
     list: ({ kind }, options) =>
       calls.run('list', options, async (signal) => ({ names: await namesBelow(client, `/${pluralOf(kind)}`, signal) })),
     holders: (holdable, options) =>
@@ -41,7 +45,9 @@ export function directCoordination(client: Client, actor: Actor, handles: OpenHa
         return divideContenders(holdable.kind, lists);
       }),
     jobs: (_request, options) =>
-      calls.run('jobs', options, async (signal) => ({ jobs: await listJobs(client, { signal }) })),
+      calls.run('jobs', options, async (signal) => ({
+        jobs: await listJobs(client, client.lifetime.host.clock.wallClockMs(), { signal }),
+      })),
     acquire: (request, options) =>
       calls.run('acquire', options, async (signal) => {
         termsOf(request);

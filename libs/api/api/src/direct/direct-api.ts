@@ -58,7 +58,7 @@ export function directApi(
     hosts: lazyFeature(async () => (await import('./hosts.js')).directHosts(parts, actor, await registry())),
     sharding: lazyFeature(async () => (await import('./sharding.js')).directSharding(parts, actor)),
     coordination: lazyFeature(async () =>
-      (await import('./coordination.js')).directCoordination(client, actor, handles),
+      (await import('./coordination.js')).directCoordination(parts, actor, handles),
     ),
     close: async () =>
       void (await Promise.all([journal.flush(), handles.close(), opened?.then((open) => open.close())])),

@@ -10,9 +10,6 @@ import { LeasedHold } from './leased-hold.js';
 import { untilAnswered } from './roles/retries.js';
 import type { Routes } from './routes.js';
 
-/** A process that waits for a job asks again after a tenth of the time that it has waited, within these limits. */
-const POLL_MS_MIN = 100;
-const POLL_MS_MAX = 5000;
 /**
  * A process that gives up waits this long for the answer to a request that takes no place in line. The answer may already carry a lease,
  * which would block the others for its whole time to live unless the process reads and releases it.
@@ -28,7 +25,7 @@ export interface Contender extends Holdable {
   readonly id: string;
   readonly ttlMs: number;
   readonly permits?: number | undefined;
-  /** How long one request waits in line. With 0, the process takes no place in line, and asks again later. */
+  /** How long one request waits in line. */
   readonly waitMs: number;
   /** How long the process waits in all. Default: no limit. */
   readonly patienceMs?: number | undefined;
@@ -60,10 +57,6 @@ export async function acquireHold(
     const lease = await despiteOutages(() => contender.inTurn?.(ask) ?? ask(signal));
     if (lease === undefined) {
       if (leftMs() === 0) throw heldProblem(contender, patienceMs);
-      // An answer that is this late follows an outage, after which a holder that has given up is about to release its lease.
-      const pauseMsMax = clock.nowMs() - askedMs > POLL_MS_MAX ? POLL_MS_MAX / 10 : POLL_MS_MAX;
-      const pauseMs = Math.min(pauseMsMax, Math.max(POLL_MS_MIN, (clock.nowMs() - startedMs) / 10));
-      if (contender.waitMs === 0) await clock.sleep(pauseMs, signal);
       continue;
     }
     const hold = new LeasedHold(connection, contender, contender.ttlMs, lease);
@@ -105,6 +98,6 @@ async function requestLease(
 }
 
 /** Names the host of this process to a platform, so that an evacuation finds its work. */
-export const ownHostHeader = (): Record<string, string> => ({
+const ownHostHeader = (): Record<string, string> => ({
   [CALLER_HEADER]: `host=${encodeURIComponent(ownHostName())}`,
 });

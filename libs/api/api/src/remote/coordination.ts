@@ -9,6 +9,7 @@ import {
   termsOf,
 } from '../contract/coordination/coordination.js';
 import { type HoldingOperations, HOLDINGS } from '../contract/coordination/holdings.js';
+import { JOB_CONTROL } from '../contract/coordination/job-control.js';
 import { JOBS } from '../contract/coordination/jobs.js';
 import { WAIT_MS_MAX } from '../contract/operation.js';
 import { isProblem } from '../contract/problem.js';
@@ -22,6 +23,7 @@ export function remoteCoordination(connection: Connection): CoordinationApi {
   const routesFor = (kind: HoldingKind): Routes<HoldingOperations> => routesOf(connection, HOLDINGS[checkKind(kind)]);
   return {
     ...remoteOperations(connection, COORDINATION),
+    ...remoteOperations(connection, JOB_CONTROL),
     list: async ({ kind }, options) => routesFor(kind).list({ kind }, options),
     holders: async ({ kind, name }, options) => {
       const { holders, revoked, waiting } = await routesFor(kind).holders(

@@ -1,6 +1,6 @@
 /** Lists the users of a name in znodes, and decides whether two collide. */
 import { type Client, ConnectionLossError, NodeExistsError, NoNodeError, SessionExpiredError } from '@corral/client';
-import { JOBS_PATH } from '../jobs/job-turn.js';
+import { JOBS_PATH } from '../jobs/job-record.js';
 
 export const NAME_KINDS = ['service', 'job', 'election', 'failover', 'shards'] as const;
 

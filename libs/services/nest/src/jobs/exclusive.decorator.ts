@@ -6,13 +6,23 @@ import {
   ExclusiveJobs,
   type ExclusiveOptions,
   type JobName,
+  type JobTiming,
+  timingOf,
 } from '@corral/sdk/internal';
 import { Inject, Optional } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { MethodMarks } from '../method-marks.js';
 import { log } from '../nest-logging.js';
-import { cronDueAtMs, cronJobsIn, type CronOptions, isIntervalFiring } from './cron-due-time.js';
+import {
+  cronDueAtMs,
+  cronJobsIn,
+  type CronOptions,
+  cronTimingOf,
+  intervalTimingIn,
+  isIntervalFiring,
+} from './cron-due-time.js';
+import { checkGrantParameter, jobArgumentsOf } from './job-arguments.js';
 
 /** NestJS injects `ExclusiveJobs` and its own modules into these hidden properties of an instance. */
 const JOBS = Symbol('corral:exclusive-jobs');
@@ -49,8 +59,8 @@ export function hostJobs(
 interface ExclusiveMark extends ExclusiveOptions, JobName {
   /** @throws InvalidOptionError if the method does not say when it is called */
   readonly check: (instance: object) => void;
-  /** Lets the instance finish an interrupted run, if the method has a schedule. */
-  readonly resume: (jobs: ExclusiveJobs, instance: object) => void;
+  /** Tells Corral of the job. If `@Cron` or `@Interval` calls the method, Corral may then call it on this instance too. */
+  readonly declare: (instance: object, hasScheduler: boolean) => void;
 }
 
 interface Schedule {
@@ -68,12 +78,13 @@ export const exclusiveMethods = new MethodMarks<ExclusiveMark>('@Exclusive');
  * returned, such as that of a transaction.
  *
  * A firing of `@Cron` is identified by the time at which it was due, however late a replica's timer is. The clocks of the instances may differ by up to a minute. If the instance dies or loses its session while it runs the method, another
- * instance runs it, even one that starts later. A run that throws has failed, and is not repeated.
+ * instance runs it, even one that starts later. The newest firing that all instances have missed runs when one is back. A run that throws has
+ * failed, and is not repeated.
  * On the instances that do not run the method, the call returns `undefined`, or the result of `onSkip`.
  * Without `CorralModule`, as in a unit test, every call runs the method.
  *
- * The method gets the arguments of its caller. If there are none, as with a schedule, it gets a `FiringGrant` instead, with `signal`, `fence` and `dueAtMs`.
- * To get both, use `@JobGrant()`. The name alone identifies the job, so two calls within half a second are one firing, unless `hasSchedule` is false.
+ * The method gets the arguments of its caller. If there are none, as with a schedule, a first parameter without a default gets a
+ * `FiringGrant`, with `signal`, `fence` and `dueAtMs`. To get both, use `@JobGrant()`. The name alone identifies the job, so two calls within half a second are one firing, unless `hasSchedule` is false.
  *
  * @example
  * ```ts
@@ -93,9 +104,12 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
   const job = checkExclusive('@Exclusive', name, options);
   return (prototype, property, descriptor: PropertyDescriptor) => {
     const method = descriptor.value as Method;
+    // The prototype keeps the method as it was written until all its decorators have run.
+    const original = (Reflect.get(prototype, property) as Method | undefined) ?? method;
+    const jobArguments = jobArgumentsOf(prototype, property, original);
     let hasWarned = false;
     const exclusive = async function (this: Partial<JobHost>, ...args: unknown[]): Promise<unknown> {
-      const run: Run = (grant) => method.apply(this, jobArguments(prototype, property, args, grant));
+      const run: Run = (grant) => method.apply(this, jobArguments(args, grant));
       const { [JOBS]: jobs, [MODULES]: modules } = this[JOBS] === undefined ? ([...hosts].at(-1) ?? {}) : this;
       if (jobs === undefined || modules === undefined) {
         if (!hasWarned) log('warn', 'running job without a lock: this process has no CorralModule', { job: name });
@@ -132,6 +146,7 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
       Reflect.set(prototype, property, standFor(outermost, decorated));
     });
     const check: ExclusiveMark['check'] = (instance) => {
+      checkGrantParameter(prototype, property, original);
       const { cron, intervalMs } = scheduleOf(Reflect.get(instance, property) as Method);
       if ((cron ?? intervalMs) === undefined)
         checkSchedule(
@@ -140,22 +155,36 @@ export function Exclusive(name: string, options: ExclusiveOptions = {}): MethodD
           '@Cron, @Interval, ',
         );
     };
-    const resume: ExclusiveMark['resume'] = (jobs, instance) => {
+    const declare: ExclusiveMark['declare'] = (instance, hasScheduler) => {
       const own = Reflect.get(instance, property) as Method;
-      const { intervalMs = job.intervalMs, isScheduled } = scheduleOf(own);
       // The outermost wrapper would begin a call of its own, without the grant.
       const entry = own === Reflect.get(prototype, property) ? decorated : own;
       const run: Run = (grant) => callThrough(exclusive, () => entry.call(instance), grant);
-      if (isScheduled) void jobs.resume(jobs.nameOf(job), run, { ...job, intervalMs });
+      declareJob(instance as JobHost, job, { ...scheduleOf(own), hasScheduler }, run);
     };
     // A static method has no instance that NestJS could give a lock to.
-    if (typeof prototype !== 'function') exclusiveMethods.add(prototype, property, { ...job, check, resume });
+    if (typeof prototype !== 'function') exclusiveMethods.add(prototype, property, { ...job, check, declare });
     Inject(ExclusiveJobs)(prototype, JOBS);
     Optional()(prototype, JOBS);
     Inject(ModulesContainer)(prototype, MODULES);
     Optional()(prototype, MODULES);
     descriptor.value = exclusive;
   };
+}
+
+function declareJob(
+  { [JOBS]: jobs, [MODULES]: modules }: JobHost,
+  options: ExclusiveOptions & JobName,
+  { cron, hasScheduler, intervalMs, isScheduled }: Schedule & { readonly hasScheduler: boolean },
+  job: Run,
+): void {
+  const name = jobs.nameOf(options);
+  const isDecorated = cron !== undefined || intervalMs !== undefined;
+  if (!isDecorated) return jobs.declare(name, { job: undefined, options, timingNow: () => timingOf(options) });
+  if (!isScheduled || !hasScheduler) return;
+  const timingNow = (): JobTiming =>
+    cron === undefined ? intervalTimingIn(modules, intervalMs!) : cronTimingOf(cronJobsIn(modules), cron);
+  jobs.declare(name, { job, options, timingNow });
 }
 
 /** Reads the metadata of `@Cron` and `@Interval` in @nestjs/schedule. */
@@ -184,46 +213,6 @@ function standInGrant(name: string): FiringGrant {
     release,
     [Symbol.asyncDispose]: release,
   };
-}
-
-const GRANT_INDEX = Symbol('corral:job-grant');
-
-/**
- * Passes the `Grant` of a run to this parameter of a method with `@Exclusive`. Put it after the method's own parameters, and make it optional,
- * so that callers can leave it out.
- *
- * @example
- * ```ts
- * import { Exclusive, type Grant, JobGrant } from '@corral/nest';
- * import { Injectable } from '@nestjs/common';
- *
- * @Injectable()
- * class Reports {
- *   @Exclusive('report', { hasSchedule: false })
- *   async send(recipient: string, @JobGrant() grant?: Grant) {
- *     grant?.throwIfLost();
- *   }
- * }
- * ```
- */
-export function JobGrant(): ParameterDecorator {
-  return (prototype, property, index) => Reflect.defineMetadata(GRANT_INDEX, index, prototype, property ?? '');
-}
-
-/**
- * Returns the arguments for a method with `@Exclusive`. If the caller gave arguments, the grant goes only to a parameter with
- * `@JobGrant()`, because any other parameter may have a default.
- */
-function jobArguments(
-  prototype: object,
-  property: string | symbol,
-  given: readonly unknown[],
-  grant: Grant,
-): unknown[] {
-  const index = Reflect.getOwnMetadata(GRANT_INDEX, prototype, property) as number | undefined;
-  if (index !== undefined) return Object.assign([...given], { [index]: grant });
-  // `@Cron` calls its method with one argument, which is undefined.
-  return given.length <= 1 && given[0] === undefined ? [grant] : [...given];
 }
 
 // A decorator above `@Exclusive`, such as that of a transaction, goes on working after the method has returned. The run must last until then,

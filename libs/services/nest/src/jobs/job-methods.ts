@@ -5,14 +5,14 @@ import { isForeignClass } from '../foreign-classes.js';
 import { StartGuard } from '../lifecycle/start-guard.js';
 import { exclusiveMethods, hostJobs } from './exclusive.decorator.js';
 
-/** Gives the methods with `@Exclusive` their locks, and lets the scheduled ones finish the runs that were due before this application started. */
+/** Gives the methods with `@Exclusive` their locks, and declares them to Corral. */
 @Injectable()
 export class JobMethods implements OnModuleInit, OnApplicationBootstrap, OnApplicationShutdown {
   readonly #host: ReturnType<typeof hostJobs>;
 
   constructor(
     private readonly discovery: DiscoveryService,
-    private readonly jobs: ExclusiveJobs,
+    jobs: ExclusiveJobs,
     private readonly guard: StartGuard,
     modules: ModulesContainer,
   ) {
@@ -41,10 +41,10 @@ export class JobMethods implements OnModuleInit, OnApplicationBootstrap, OnAppli
     // A deployment that leaves out `ScheduleModule`, or turns its jobs off, is not meant to run any.
     const options = wrappers.find(({ token }) => token === 'SCHEDULE_MODULE_OPTIONS')?.instance as
       { cronJobs?: boolean } | undefined;
-    if (options?.cronJobs === false || !wrappers.some(({ token }) => isForeignClass(token, 'SchedulerRegistry')))
-      return;
+    const hasScheduler =
+      options?.cronJobs !== false && wrappers.some(({ token }) => isForeignClass(token, 'SchedulerRegistry'));
     for (const instance of this.#instances({ areSingletons: true }))
-      for (const { mark } of marksOf(instance)) mark.resume(this.jobs, instance);
+      for (const { mark } of marksOf(instance)) mark.declare(instance, hasScheduler);
   }
 
   onApplicationShutdown(): void {

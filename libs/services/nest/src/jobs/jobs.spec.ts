@@ -7,7 +7,8 @@ import { Cron, Interval, ScheduleModule } from '@nestjs/schedule';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CorralApi } from '../connection/corral-api.js';
 import { startExample, stopExamples } from '../examples/example.fake.js';
-import { Exclusive, JobGrant } from './exclusive.decorator.js';
+import { Exclusive } from './exclusive.decorator.js';
+import { JobGrant } from './job-arguments.js';
 import { Leader, type Leadership } from './leader.decorator.js';
 
 afterEach(stopExamples);
@@ -89,16 +90,74 @@ describe('@Exclusive', () => {
 
   it('runs once for a firing, although the connection was lost when the run was noted', async () => {
     const { app, client } = await startExample({});
-    const set = client.set.bind(client);
+    const multi = client.multi.bind(client);
     let isLost = false;
-    client.set = async (path, ...change) => {
-      if (isLost) return set(path, ...change);
+    client.multi = async (changes, call) => {
+      const isFinish = changes.some((each) => each.type === 'set' && String(each.data).includes('finished'));
+      if (isLost || !isFinish) return multi(changes, call);
       isLost = true;
-      throw new ConnectionLossError('set', path);
+      throw new ConnectionLossError('multi', undefined);
     };
     let runCount = 0;
     for (const _instance of ['a', 'b']) await app.get(ExclusiveJobs).run('report', 1000, () => (runCount += 1));
-    expect(runCount).toBe(1);
+    expect([runCount, isLost]).toEqual([1, true]);
+  });
+
+  it('runs once, as its first attempt, although the answer to its claim was lost', async () => {
+    const { app, client } = await startExample({});
+    const multi = client.multi.bind(client);
+    let isLost = false;
+    client.multi = async (changes, call) => {
+      const results = await multi(changes, call);
+      if (isLost || !changes.some(({ path }) => path.endsWith('/lock'))) return results;
+      isLost = true;
+      throw new ConnectionLossError('multi', undefined);
+    };
+    expect(await app.get(ExclusiveJobs).run('report', Date.now(), () => isLost, { attemptsMax: 1 })).toBe(true);
+  });
+
+  it('keeps the default of a first parameter, also below another decorator, and gives a flag no grant', async () => {
+    const Logged: MethodDecorator = (_prototype, _property, descriptor: PropertyDescriptor) => {
+      const method = descriptor.value as (...args: unknown[]) => unknown;
+      descriptor.value = function (...args: unknown[]) {
+        return method.apply(this, args);
+      };
+    };
+
+    @Injectable()
+    class Accounts {
+      @Exclusive('purge', { hasSchedule: false })
+      @Logged
+      async purge(includeActive = false): Promise<unknown> {
+        return includeActive;
+      }
+
+      @Exclusive('close', { hasSchedule: false })
+      async close(isForced?: boolean): Promise<unknown> {
+        return isForced;
+      }
+
+      @Exclusive('export', { hasSchedule: false })
+      @Logged
+      async export(grant?: Grant): Promise<unknown> {
+        return grant?.isHeld;
+      }
+    }
+
+    const accounts = (await startExample({ providers: [Accounts] })).app.get(Accounts);
+    expect([await accounts.purge(), await accounts.close(), await accounts.export()]).toEqual([false, undefined, true]);
+  });
+
+  it('fails the start if a parameter that is meant for the grant has a default', async () => {
+    @Injectable()
+    class Reports {
+      @Exclusive('report', { hasSchedule: true })
+      async send({ signal }: Partial<Grant> = {}): Promise<void> {
+        signal?.throwIfAborted();
+      }
+    }
+
+    await expect(startExample({ providers: [Reports] })).rejects.toThrow(/Reports.send: has a default.*@JobGrant/);
   });
 
   it('runs once in each period of @Interval, although the instances fire at different times', async () => {
@@ -214,11 +273,11 @@ describe('@Exclusive', () => {
       }
     }
 
-    const resume = jest.spyOn(ExclusiveJobs.prototype, 'resume').mockResolvedValue();
+    const declare = jest.spyOn(ExclusiveJobs.prototype, 'declare').mockReturnValue();
     const { app } = await startExample({ imports: [ScheduleModule.forRoot()], providers: [Bills] });
-    const [name, job] = resume.mock.calls[0]!;
-    resume.mockRestore();
-    await app.get(ExclusiveJobs).run(name, Date.now(), job);
+    const [name, { job }] = declare.mock.calls[0]!;
+    declare.mockRestore();
+    await app.get(ExclusiveJobs).run(name, Date.now(), job!);
     expect(log).toEqual(['begin', 'bill true', 'commit']);
   });
 
@@ -240,11 +299,11 @@ describe('@Exclusive', () => {
       }
     }
 
-    const resume = jest.spyOn(ExclusiveJobs.prototype, 'resume').mockResolvedValue();
+    const declare = jest.spyOn(ExclusiveJobs.prototype, 'declare').mockReturnValue();
     const { app } = await startExample({ imports: [ScheduleModule.forRoot()], providers: [Mails] });
-    const [name, job] = resume.mock.calls[0]!;
-    resume.mockRestore();
-    await expect(app.get(ExclusiveJobs).run(name, Date.now(), job)).rejects.toThrow('no mail server');
+    const [name, { job }] = declare.mock.calls[0]!;
+    declare.mockRestore();
+    await expect(app.get(ExclusiveJobs).run(name, Date.now(), job!)).rejects.toThrow('no mail server');
   });
 
   it('fails the start for a method that does not say when it is called', async () => {

@@ -2,13 +2,15 @@ import type { Client } from '@corral/client';
 import { type CandidateOptions, Failover, FailoverGroup } from '@corral/failover';
 import { Election, type Grant } from '@corral/recipes';
 import {
-  inJobTurn,
+  type ClaimedRun,
+  type ClaimRefusal,
+  claimRun,
+  followJob,
+  type JobClaim,
+  jobLockPathOf,
+  type JobOrders,
   type JobRun,
-  type JobTurn,
   type NameUser,
-  ownHostName,
-  readJob,
-  type ReplicaJobHistory,
   storeRun,
   type UsedName,
   useName,
@@ -23,6 +25,7 @@ import {
   type ShardWorkerOptions,
 } from '@corral/sharding';
 import { type ActiveFinder, Coordination, type ShardOwners } from '../ports/ports.js';
+import { ServerClock } from './server-clock.js';
 
 /** The parent znode of the elections of `@Leader`. `corral elect` and platforms look for elections under the same path. */
 export const ELECTIONS_PATH = '/elections';
@@ -35,6 +38,7 @@ interface Call {
 export class DirectCoordination extends Coordination {
   readonly #client: Client;
   readonly #layout: Layout;
+  readonly #serverClock: ServerClock;
 
   constructor(
     client: Client,
@@ -44,6 +48,7 @@ export class DirectCoordination extends Coordination {
     super();
     this.#client = client;
     this.#layout = layout;
+    this.#serverClock = new ServerClock(client);
   }
 
   lead(election: string, id: string, action: (grant: Grant) => Promise<void>, call: Call): Promise<void> {
@@ -55,16 +60,36 @@ export class DirectCoordination extends Coordination {
       yield list?.children.length ?? 0;
   }
 
-  inTurn<T>(job: string, action: (turn: JobTurn) => Promise<T>, { signal }: Call): Promise<T> {
-    return inJobTurn(this.#client, job, action, signal);
+  /** A session can watch the lock, so a call that has to wait for another run claims again as soon as that has ended. */
+  async claimRun(job: string, claimNow: () => JobClaim, { signal }: Call): Promise<ClaimedRun | ClaimRefusal> {
+    for (let wasLocked = true; ; wasLocked = await this.#untilHolderLeaves(job, signal)) {
+      const answer = await this.#claimOnce(job, claimNow, signal);
+      if (answer !== 'wait' || !wasLocked) return answer;
+    }
   }
 
-  async readJob(job: string, call: Call): Promise<ReplicaJobHistory> {
-    const history = await readJob(this.#client, job, call);
-    return {
-      ...history,
-      isHostEvacuated: await isEvacuated(this.#client, this.#layout, { host: ownHostName() }, call),
-    };
+  /** Resolves with `false` if the lock has no holder. */
+  async #untilHolderLeaves(job: string, signal: AbortSignal): Promise<boolean> {
+    let first: readonly string[] | undefined;
+    for await (const list of this.#client.watchChildren(jobLockPathOf(job), { signal })) {
+      const names = list?.children ?? [];
+      first ??= names;
+      if (first.length === 0 || !first.every((name) => names.includes(name))) break;
+    }
+    return first !== undefined && first.length > 0;
+  }
+
+  async #claimOnce(job: string, claimNow: () => JobClaim, signal: AbortSignal): Promise<ClaimedRun | ClaimRefusal> {
+    const client = this.#client;
+    await client.connected({ signal });
+    await this.#serverClock.update(job, signal);
+    const claim = claimNow();
+    const isHostEvacuated = (): Promise<boolean> => isEvacuated(client, this.#layout, { host: claim.host }, { signal });
+    return claimRun({ client, signal, isHostEvacuated, nowMs: this.#serverClock.nowMs }, job, claim);
+  }
+
+  followJob(job: string, { signal }: Call): AsyncIterable<JobOrders> {
+    return followJob(this.#client, job, this.#serverClock.nowMs, signal);
   }
 
   storeRun(job: string, run: JobRun, call: Call): Promise<void> {

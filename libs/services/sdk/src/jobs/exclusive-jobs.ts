@@ -1,67 +1,58 @@
+/**
+ * Runs each firing of a job on one replica. Every call becomes a claim, and Corral's record of the job decides who gets the run; see
+ * `job-record.ts` in the recipes. `attend-job.ts` claims the runs that have no call, and `job-attempt.ts` carries a run out.
+ */
 import { isProblem } from '@corral/api';
-import { NoAuthError } from '@corral/client';
-import { JOB_PREFIX } from '@corral/live-config/internal';
+import { MultiError, NoAuthError } from '@corral/client';
 import { messageOf } from '@corral/primitives';
-import type { Grant } from '@corral/recipes';
-import {
-  type JobRun,
-  type JobTurn,
-  OVERDUE_AFTER_MS,
-  type ReplicaJobHistory,
-  RUN_ERROR_LENGTH_MAX,
-  whyUnfit,
-} from '@corral/recipes/internal';
-import { endsWithin, HostClock, onAbort, pauseUnlessAborted, unlessAborted } from '@corral/timing';
-import type { DutyContext } from '../duties/duty-context.js';
+import { type ClaimedRun, isTimed, type JobCall, type JobClaim, ownHostName } from '@corral/recipes/internal';
+import { endsWithin, HostClock } from '@corral/timing';
+import { randomUUID } from 'node:crypto';
 import { InProgress } from '../lifecycle/in-progress.js';
 import { fullNameOf, type JobName } from '../names/job-scope.js';
-import type { Discovery } from '../ports/ports.js';
-import type { SkipReason } from './job-limits.js';
-import { type Firing, type FiringGrant, jobGrantOf, lastEndedMs, openRunOf, planRun } from './plan-run.js';
+import { attendJob } from './attend-job.js';
+import { giveWay, HEAD_START_MS, type JobParts } from './give-way.js';
+import { JobAttempt } from './job-attempt.js';
+import type { ExclusiveOptions, SkipReason } from './job-limits.js';
+import { declarationOf, type DeclaredJob, type Job } from './job-timing.js';
 
-/** A last run that lies further than this in the future was recorded by a wrong clock. */
-const CLOCK_SKEW_MS_MAX = 60_000;
-/** A smaller difference to the servers' clock may be the delay of a request, and cannot double a run. */
-const CLOCK_NOISE_MS = 5000;
-/** A process looks for interrupted runs this long after its start. A script that only borrows the application has ended by then. */
-const RESUME_AFTER_MS = 5000;
+const ATTEMPTS_DEFAULT = 3;
+const AGE_MS_DEFAULT = 86_400_000;
 /** After an outage, a process that has finished a run meanwhile says so within this time. */
 const LATE_REPORT_MS = 2500;
 const LAST_WRITE_MS = 1000;
-/** A replica that is not ready lets the ready ones go first for this long, or for half the time since its previous firing. */
-const HEAD_START_MS = 2000;
-const YIELDED_INTERVAL_MS_MAX = 120_000;
+/** A call that waits for another run claims again after a tenth of the time that it has waited, within these limits. */
+const POLL_MS_MIN = 100;
+const POLL_MS_MAX = 5000;
 
-export interface JobParts extends Omit<DutyContext, 'registrar' | 'role'> {
-  readonly discovery: Discovery;
+/** The options of one call. Only a call with `isScheduled` waits for the end of the start, because a hook of the start may await another. */
+export type Firing = ExclusiveOptions & Omit<JobCall, 'firedAtMs'>;
+
+interface ClaimTerms {
+  readonly id: string;
+  readonly options: ExclusiveOptions;
+  readonly call: JobCall | undefined;
+  readonly yieldMs: number;
 }
 
-type Job = (grant: FiringGrant) => unknown;
-
-interface ActiveRun {
-  readonly run: JobRun;
-  readonly lock: Grant;
-  /** Whether the process passed its health check when the run began. */
-  readonly wasPassing: boolean;
-}
-
-/** Runs each firing of a job once: all instances wait in line, the first one runs the job, and the others find that it was done. */
+/** The jobs of one process. */
 export class ExclusiveJobs {
   /** The jobs that the credentials of this process may not run, each with the reason. */
   readonly refusals = new Map<string, string>();
   readonly #parts: JobParts;
-  /** The firings in progress, each with its run once that has begun. */
-  readonly #active = new Map<string, ActiveRun | undefined>();
-  /** When the firing in progress of each job has ended. */
-  readonly #ends = new Map<string, Promise<void>>();
+  readonly #declared = new Map<string, DeclaredJob>();
+  /** When the call in progress of each job has ended. */
+  readonly #calls = new Map<string, Promise<void>>();
+  readonly #attempts = new Map<string, JobAttempt>();
   /** The jobs whose first skipped call was logged, because their caller may not expect it. */
   readonly #warned = new Set<string>();
-  readonly #runs = new InProgress();
+  readonly #work = new InProgress();
   readonly #stopping = new AbortController();
   readonly #interrupted = new AbortController();
   /** The time of each job's last call, by the monotonic clock. The start of the process counts as a call. */
   readonly #calledAtMs = new Map<string, number>();
   readonly #createdAtMs: number;
+  readonly #host = ownHostName();
   /** Since when the process fails its health check, by the monotonic clock. */
   #failsSinceMs: number | undefined;
 
@@ -79,14 +70,27 @@ export class ExclusiveJobs {
 
   /** The names of the jobs in progress. */
   get running(): string[] {
-    return [...this.#active.keys()];
+    return [...new Set([...this.#calls.keys(), ...this.#attempts.keys()])];
+  }
+
+  /** Tells Corral of a job and its schedule, and takes its runs that have no caller. Of two with one name, a scheduled one counts. */
+  declare(name: string, declared: DeclaredJob): void {
+    if (this.#parts.uses.roles === false) return;
+    const known = this.#declared.get(name);
+    const isLesser = known?.job !== undefined && (declared.job === undefined || !isTimed(declared.timingNow()));
+    if (!isLesser) this.#declared.set(name, declared);
+    if (known !== undefined) return;
+    let id = randomUUID();
+    const claim = (): Promise<boolean> => this.#takeWhatWaits(name, id, () => (id = randomUUID()));
+    const isRunnable = (): boolean => this.#declared.get(name)!.job !== undefined;
+    void attendJob(this.#parts, { name, claim, isRunnable }, this.#stopping.signal);
   }
 
   /**
    * Works like `run`, for a call by a scheduler that does not say when the firing was due. A plain timer ignores the promise, so only a
-   * failure of the job itself is left unhandled. Otherwise an outage of Corral would end the process.
+   * failure of the job itself is left unhandled. Otherwise an outage of Corral, or an operator's stop, would end the process.
    */
-  fire(name: string, job: Job, options: Omit<Firing, 'firedAtMs'>): Promise<unknown> {
+  fire(name: string, job: Job, options: Firing): Promise<unknown> {
     let hasFailed = false;
     const watched: Job = async (grant) => {
       try {
@@ -116,257 +120,192 @@ export class ExclusiveJobs {
     return fired;
   }
 
-  #warnOnce(job: string, message: string): void {
-    if (!this.#warned.has(job)) this.#parts.log('warn', message, { job });
-    this.#warned.add(job);
-  }
-
-  #sinceLastCallMs(name: string): number {
-    return this.#parts.clock.nowMs() - (this.#calledAtMs.get(name) ?? this.#createdAtMs);
-  }
-
   /**
-   * Runs the job unless an instance has done so for a firing at the same time, or within the interval.
+   * Runs the job unless a replica has done so for a firing at the same time, or within the interval.
    * @throws what the job throws; GrantLostError
    */
-  async run(name: string, firedAtMs: number, job: Job, options: Omit<Firing, 'firedAtMs'> = {}): Promise<unknown> {
-    const { clock, coordination, log, state, uses } = this.#parts;
+  async run(name: string, firedAtMs: number, job: Job, options: Firing = {}): Promise<unknown> {
+    const { clock, log, state, uses } = this.#parts;
     const { hasSchedule, isScheduled, onSkip } = options;
     if (isScheduled === true && uses.roles === false) return onSkip?.('off');
     const headStartMs = Math.min(HEAD_START_MS, this.#sinceLastCallMs(name) / 2);
     this.#calledAtMs.set(name, clock.nowMs());
-    while (this.#active.has(name)) {
-      void this.#abandonIfHung(name);
-      if (hasSchedule === false) await this.#ends.get(name);
-      else {
+    if (this.#calls.has(name) || this.#attempts.has(name)) {
+      void this.#attempts.get(name)?.abandonIfHung(clock.nowMs() - (this.#failsSinceMs ?? Infinity));
+      if (hasSchedule !== false) {
         if (state.mayRunRoles) log('warn', 'skipped job: its previous run has not ended', { job: name });
         return onSkip?.('busy');
       }
     }
-    const { signal } = this.#stopping;
-    const end = this.#runs.begin();
+    while (this.#calls.has(name)) await this.#calls.get(name);
+    const end = this.#work.begin();
     let tellEnded!: () => void;
-    this.#active.set(name, undefined);
-    this.#ends.set(name, new Promise((resolve) => (tellEnded = resolve)));
-    let hasBegun = false;
-    let skipped: SkipReason = 'duplicate';
+    this.#calls.set(name, new Promise((resolve) => (tellEnded = resolve)));
+    let claimed: ClaimedRun | SkipReason;
     try {
-      if (isScheduled === true && !state.mayRunRoles) await state.until(() => state.mayRunRoles, signal);
-      const firing = { ...options, firedAtMs };
-      if (state.mayRunRoles && state.reasonToGiveWay !== undefined && hasSchedule !== false)
-        firing.firedAtMs -= await this.#letOthersGoFirst(headStartMs, options.intervalMs);
-      else if (state.yieldsJobs && hasSchedule !== false)
-        firing.firedAtMs -= await this.#letCanariesGoFirst(headStartMs, options.intervalMs);
-      signal.throwIfAborted();
-      const runIfDue = async (turn: JobTurn): Promise<unknown> => {
-        this.refusals.delete(name);
-        const run = await this.#begin(name, firing, turn);
-        if (typeof run === 'string') return void (skipped = run);
-        hasBegun = true;
-        return this.#attempt(name, run, job, turn);
-      };
-      const result = await coordination.inTurn(name, runIfDue, { signal, silenceMs: options.silenceMsMax });
-      if (hasBegun) return result;
-    } catch (error) {
-      if (!hasBegun) this.#noteRefusal(name, error);
-      if (hasBegun || !signal.aborted) throw error;
-      log('info', 'left job to other instances: the application shuts down', { job: name });
+      claimed = await this.#claimForCall(name, firedAtMs, options, headStartMs);
+      if (typeof claimed !== 'string') return await this.#attempt(name, claimed, job, options);
     } finally {
-      this.#active.delete(name);
+      this.#calls.delete(name);
       tellEnded();
       end();
     }
-    return onSkip?.(signal.aborted ? 'stopping' : skipped);
+    return onSkip?.(claimed);
   }
 
-  /**
-   * Gives the ready replicas a head start, and returns how much older this call is to count. The timers of an interval fire at any time in
-   * the period, so the call then stands for the period before, and runs only if no replica has taken that.
-   */
-  async #letOthersGoFirst(headStartMs: number, intervalMs: number | undefined): Promise<number> {
-    const { clock, discovery, processName, state, uses } = this.#parts;
-    const { signal } = this.#stopping;
-    const paused = pauseUnlessAborted(clock, headStartMs, signal);
-    if (intervalMs === undefined || uses.registerService === undefined) return paused.then(() => 0);
-    const { id = processName, name } = uses.registerService;
-    const pool = discovery.pool(name, { confirmsDrains: false });
-    await Promise.all([paused, pool.ready({ signal, timeoutMs: HEAD_START_MS }).catch(() => undefined)]);
-    const rivals = pool.instances
-      .filter((each) => each.id !== id && each.status !== 'DOWN' && each.status !== 'DRAINING')
-      .map(({ health }) => ({ notReady: health === 'failing' ? health : undefined }));
-    pool.close();
-    return whyUnfit(state.reasonToGiveWay, rivals) === undefined ? 0 : intervalMs;
-  }
-
-  /** A job shows whether a release breaks it only if a canary runs it. A gate waits for minutes, so a long interval is not put off. */
-  async #letCanariesGoFirst(headStartMs: number, intervalMs = Infinity): Promise<number> {
-    await pauseUnlessAborted(this.#parts.clock, headStartMs, this.#stopping.signal);
-    return intervalMs <= YIELDED_INTERVAL_MS_MAX ? intervalMs : 0;
-  }
-
-  /**
-   * A run that outlasts its period, while its process has begun to fail its check, probably hangs, and would block every later firing. It
-   * is not repeated, because it may still finish. Never rejects.
-   */
-  async #abandonIfHung(name: string): Promise<void> {
-    const { clock, log } = this.#parts;
-    const [active, failsSinceMs] = [this.#active.get(name), this.#failsSinceMs ?? Infinity];
-    if (active?.wasPassing !== true || !active.lock.isHeld || clock.nowMs() - failsSinceMs < OVERDUE_AFTER_MS) return;
-    const error = 'it had not ended by the next firing, and its process failed the health check';
-    log('error', 'abandoned a run of a job', { job: name, reason: error });
-    await this.#store(name, { ...active.run, state: 'abandoned', endedAtMs: Date.now(), error }, active.lock.signal);
-    await active.lock.release().catch(() => undefined);
-  }
-
-  /** Takes part in a run that was due before this process started, so that a rolling update cannot lose it. Never rejects. */
-  async resume(name: string, job: Job, options: Omit<Firing, 'firedAtMs'>): Promise<void> {
-    const { clock, coordination, log } = this.#parts;
-    const { signal } = this.#stopping;
-    if (this.#parts.uses.roles === false) return;
-    try {
-      await clock.background.sleep(RESUME_AFTER_MS, signal);
-      const open = openRunOf(await coordination.readJob(name, { signal }));
-      if (open !== undefined && open.hasArguments !== true && !this.#active.has(name))
-        await this.run(name, open.dueAtMs, job, {
-          ...options,
-          hasSchedule: true,
-          isScheduled: true,
-          isResumed: true,
-          onSkip: undefined,
-        });
-    } catch (error) {
-      if (!signal.aborted && !this.#noteRefusal(name, error))
-        log('error', 'failed to finish an interrupted job', { job: name, error: messageOf(error) });
-    }
-  }
-
-  /** Leaves new and waiting firings to other instances, and resolves when the running jobs have ended and are recorded. */
+  /** Leaves new and waiting firings to other replicas, and resolves when the running jobs have ended and are recorded. */
   stop(): Promise<void> {
     this.#stopping.abort();
-    return this.#runs.ended();
+    return this.#work.ended();
   }
 
   /** Tells the running jobs to stop. Their errors from now on are no failures, because the shutdown closes what they need. */
   async interrupt(): Promise<void> {
     const late = new AbortController();
-    const writes = [...this.#active].map(async ([name, active]) => {
-      if (active?.lock.isHeld === true) await this.#store(name, { ...active.run, state: 'interrupted' }, late.signal);
-    });
+    const writes = [...this.#attempts.values()].map((attempt) => attempt.markInterrupted(late.signal));
     await endsWithin(HostClock.system, LAST_WRITE_MS, Promise.all(writes));
     late.abort();
     this.#interrupted.abort(new Error('the application shuts down'));
   }
 
-  async #begin(name: string, firing: Firing, turn: JobTurn): Promise<JobRun | SkipReason> {
-    const { log, processName } = this.#parts;
-    const { signal } = turn.grant;
-    // The timers of an interval know no time of day, so the replicas can compare their firings only by the servers' clock.
-    const isInterval = firing.intervalMs !== undefined && firing.isResumed !== true;
-    const clockOffsetMs = async (): Promise<number> => (await turn.serverTimeMs()) - Date.now();
-    const [history, offsetMs] = await Promise.all([this.#read(name, turn), isInterval ? clockOffsetMs() : 0]);
-    const firedAtMs = firing.firedAtMs + (Math.abs(offsetMs) > CLOCK_NOISE_MS ? offsetMs : 0);
-    const { abandoned, next } = planRun(history, { ...firing, firedAtMs }, Date.now() + firedAtMs - firing.firedAtMs);
-    const isLeftToOthers =
-      history.isHostEvacuated === true && firing.hasSchedule !== false && firing.isScheduled !== false;
-    if (isLeftToOthers) {
-      this.#warnOnce(name, 'left job to other instances: this host is evacuated');
-      if (openRunOf(history) !== undefined) return 'off';
-    }
-    if (abandoned !== undefined) {
-      log('error', 'abandoned a run of a job', { job: name, reason: abandoned.error });
-      await this.#store(name, abandoned, signal);
-    }
-    if (next === undefined) return 'duplicate';
-    const run: JobRun = {
-      ...next,
-      // The run stays open, so that even a replica that starts later takes it.
-      state: isLeftToOthers ? 'interrupted' : 'running',
-      process: processName,
-      beganAtMs: Date.now(),
-      hasArguments: firing.hasArguments || undefined,
-    };
-    await this.#store(name, run, signal);
-    turn.grant.throwIfLost();
-    return isLeftToOthers ? 'off' : run;
-  }
-
-  async #read(name: string, turn: JobTurn): Promise<ReplicaJobHistory> {
-    const { clock, coordination, log } = this.#parts;
-    const { signal } = turn.grant;
-    let history = await coordination.readJob(name, { signal });
-    if (openRunOf(history)?.state === 'running') {
-      await clock.sleep(LATE_REPORT_MS, signal);
-      history = await coordination.readJob(name, { signal });
-    }
-    const lastMs = lastEndedMs(history);
-    // Either clock may be the wrong one. The clock of the servers decides.
-    if (lastMs <= Date.now() + CLOCK_SKEW_MS_MAX) return history;
-    const latestMs = (await turn.serverTimeMs()) + CLOCK_SKEW_MS_MAX;
-    if (lastMs <= latestMs) return history;
-    log('warn', 'ignored a last run in the future; check the clocks of the instances', {
-      job: name,
-      aheadMs: lastMs - Date.now(),
-    });
-    // A replica whose clock is ahead has run this firing early, so the runs that are due by now still count.
-    return { ...history, lastRunMs: 0, runs: history.runs.filter(({ dueAtMs }) => dueAtMs <= latestMs) };
-  }
-
-  /** An attempt that stores no outcome leaves the run to the next in line. */
-  async #attempt(name: string, run: JobRun, job: Job, turn: JobTurn): Promise<unknown> {
-    const { signal: interrupted } = this.#interrupted;
-    const lent = jobGrantOf(turn.grant, run.dueAtMs, interrupted);
-    let outcome: Pick<JobRun, 'error' | 'state'> | undefined;
+  async #claimForCall(
+    name: string,
+    firedAtMs: number,
+    options: Firing,
+    headStartMs: number,
+  ): Promise<ClaimedRun | SkipReason> {
     const { log, state } = this.#parts;
-    this.#active.set(name, { run, lock: turn.grant, wasPassing: !state.isFailing });
-    const stopLogging = onAbort(turn.grant.signal, () => log('warn', 'lost the lock of a running job', { job: name }));
+    const { hasArguments, hasSchedule, intervalMs, isScheduled, sinceLastCallMs } = options;
+    const { signal } = this.#stopping;
+    const call = {
+      firedAtMs: Math.round(firedAtMs),
+      hasArguments,
+      hasSchedule,
+      intervalMs,
+      isScheduled,
+      sinceLastCallMs,
+    };
     try {
-      const result = await job(lent.grant);
-      if (!lent.mayHaveStopped()) outcome = { state: 'finished' };
-      return result;
+      if (isScheduled === true && !state.mayRunRoles) await state.until(() => state.mayRunRoles, signal);
+      const yieldMs = hasSchedule === false ? 0 : await giveWay(this.#parts, { headStartMs, intervalMs, signal });
+      return await this.#claim(name, { id: randomUUID(), options, call, yieldMs });
     } catch (error) {
-      if (turn.grant.isHeld && !interrupted.aborted) outcome = { state: 'failed', error: storable(messageOf(error)) };
-      throw error;
+      this.#noteRefusal(name, error);
+      if (!signal.aborted) throw error;
+      log('info', 'left job to other instances: the application shuts down', { job: name });
+      return 'stopping';
+    }
+  }
+
+  /** Resolves with whether Corral has accepted the claim, and never rejects. */
+  async #takeWhatWaits(name: string, id: string, onClaimed: () => void): Promise<boolean> {
+    const { log } = this.#parts;
+    const { signal } = this.#stopping;
+    const declared = this.#declared.get(name)!;
+    const { job, options } = declared;
+    // This replica's own run has declared the job, and may still be running after it has lost its lock.
+    if (this.#attempts.has(name)) return true;
+    const end = this.#work.begin();
+    let hasBegun = false;
+    try {
+      const { intervalMs } = declared.timingNow();
+      const yieldMs = await giveWay(this.#parts, { headStartMs: HEAD_START_MS, intervalMs, signal });
+      const claimed = await this.#claim(name, { id, options, call: undefined, yieldMs });
+      if (typeof claimed === 'string') return true;
+      hasBegun = true;
+      onClaimed();
+      await this.#attempt(name, claimed, job!, options);
+    } catch (error) {
+      if (hasBegun) log('error', 'a run of a job did not finish', { job: name, error: messageOf(error) });
+      else if (!signal.aborted && !this.#noteRefusal(name, error))
+        log('warn', 'failed to claim a run of a job, will retry', { job: name, error: messageOf(error) });
     } finally {
-      stopLogging();
-      lent.close();
-      this.#active.set(name, undefined);
-      if (outcome !== undefined)
-        state.countRequest(outcome.state === 'failed' ? 'failed' : 'served', 1, JOB_PREFIX + name);
-      if (outcome !== undefined) await this.#end(name, { ...run, ...outcome, endedAtMs: Date.now() }, turn);
+      end();
+    }
+    return hasBegun;
+  }
+
+  /** Claims until the answer is final. @throws the reason of the shutdown; Corral's refusal */
+  async #claim(name: string, terms: ClaimTerms): Promise<ClaimedRun | SkipReason> {
+    const { clock, coordination } = this.#parts;
+    const { signal } = this.#stopping;
+    let startedAtMs = clock.nowMs();
+    let unreportedSinceMs = Infinity;
+    const claimNow = (): JobClaim => this.#claimOf(name, terms, clock.nowMs() - unreportedSinceMs >= LATE_REPORT_MS);
+    for (;;) {
+      signal.throwIfAborted();
+      const isBusy = this.#attempts.has(name);
+      if (isBusy && terms.call === undefined) return 'busy';
+      const call = { signal, silenceMs: terms.options.silenceMsMax };
+      const askedAtMs = clock.nowMs();
+      const answer = isBusy ? 'wait' : await coordination.claimRun(name, claimNow, call);
+      this.refusals.delete(name);
+      if (answer === 'off') this.#warnOnce(name, 'left job to other instances: this host is evacuated');
+      if (typeof answer !== 'string') return signal.aborted ? giveBack(answer) : answer;
+      if (answer !== 'wait' && answer !== 'unreported') return answer;
+      unreportedSinceMs = answer === 'wait' ? Infinity : Math.min(unreportedSinceMs, clock.nowMs());
+      // An answer that is this late follows an outage, after which a holder that has given up is about to release its lock.
+      if (clock.nowMs() - askedAtMs > POLL_MS_MAX) startedAtMs = clock.nowMs();
+      const pauseMsMax = answer === 'wait' ? POLL_MS_MAX : LATE_REPORT_MS / 5;
+      await clock.sleep(Math.min(pauseMsMax, Math.max(POLL_MS_MIN, (clock.nowMs() - startedAtMs) / 10)), signal);
     }
   }
 
-  /** During an outage, the outcome is stored in the background, so that the caller does not wait for longer than the lock lasts. */
-  async #end(name: string, run: JobRun, turn: JobTurn): Promise<void> {
-    const { signal } = this.#interrupted;
-    const stored = this.#store(name, run, signal.aborted ? turn.grant.signal : signal);
-    await Promise.all([turn.recordRun(run.dueAtMs), unlessAborted(stored, turn.grant.signal).catch(() => undefined)]);
+  #claimOf(name: string, { call, id, options, yieldMs }: ClaimTerms, hasAwaitedReport: boolean): JobClaim {
+    const { clock, processName } = this.#parts;
+    const declared = this.#declared.get(name);
+    return {
+      id,
+      process: processName,
+      host: this.#host,
+      nowMs: Date.now(),
+      uptimeMs: Math.round(clock.nowMs() - this.#createdAtMs),
+      attemptsMax: options.attemptsMax ?? ATTEMPTS_DEFAULT,
+      ageMsMax: options.ageMsMax ?? AGE_MS_DEFAULT,
+      call,
+      yieldMs,
+      hasAwaitedReport,
+      ...(declared && declarationOf(declared, call?.firedAtMs)),
+    };
   }
 
-  /** Never rejects, because a history that cannot be written must not keep the job from running. */
-  async #store(name: string, run: JobRun, signal: AbortSignal): Promise<void> {
+  async #attempt(name: string, claimed: ClaimedRun, job: Job, { timeoutMs }: ExclusiveOptions): Promise<unknown> {
+    const attempt = new JobAttempt(this.#parts, name, claimed, this.#interrupted.signal);
+    this.#attempts.set(name, attempt);
     try {
-      await this.#parts.coordination.storeRun(name, run, { signal });
-    } catch (error) {
-      if (!signal.aborted)
-        this.#parts.log('warn', 'failed to store a run of a job', { job: name, error: messageOf(error) });
+      return await attempt.run(job, timeoutMs);
+    } finally {
+      if (this.#attempts.get(name) === attempt) this.#attempts.delete(name);
     }
+  }
+
+  #sinceLastCallMs(name: string): number {
+    return Math.round(this.#parts.clock.nowMs() - (this.#calledAtMs.get(name) ?? this.#createdAtMs));
+  }
+
+  #warnOnce(job: string, message: string): void {
+    if (!this.#warned.has(job)) this.#parts.log('warn', message, { job });
+    this.#warned.add(job);
   }
 
   #noteRefusal(name: string, error: unknown): boolean {
-    if (!isProblem(error, 'forbidden') && !(error instanceof NoAuthError)) return false;
+    const cause = error instanceof MultiError ? error.cause : error;
+    if (!isProblem(cause, 'forbidden') && !(cause instanceof NoAuthError)) return false;
     const remedy = `grant writer on the lock ${name}, or give the job the scope "service" and grant the prefix "SERVICE."`;
-    this.refusals.set(name, error.message);
-    this.#parts.log('error', 'this job cannot run, because Corral refuses it', {
-      job: name,
-      error: error.message,
-      remedy,
-    });
+    if (!this.refusals.has(name))
+      this.#parts.log('error', 'this job cannot run, because Corral refuses it', {
+        job: name,
+        error: cause.message,
+        remedy,
+      });
+    this.refusals.set(name, cause.message);
     return true;
   }
 }
 
-/** A platform refuses a run whose text is too long or has a NUL character. */
-function storable(text: string): string {
-  return text.replaceAll('\0', ' ').slice(0, RUN_ERROR_LENGTH_MAX);
+/** A run that arrives during a shutdown goes to another replica, without counting as an attempt. */
+async function giveBack({ finish, lock, run }: ClaimedRun): Promise<SkipReason> {
+  await finish({ ...run, state: 'interrupted' }, lock.signal).catch(() => undefined);
+  await lock.release().catch(() => undefined);
+  return 'stopping';
 }

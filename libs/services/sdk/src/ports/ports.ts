@@ -14,7 +14,16 @@ import type {
 } from '@corral/live-config';
 import type { Declaration } from '@corral/live-config/internal';
 import type { Grant } from '@corral/recipes';
-import type { JobRun, JobTurn, NameUser, Reach, ReplicaJobHistory, UsedName } from '@corral/recipes/internal';
+import type {
+  ClaimedRun,
+  ClaimRefusal,
+  JobClaim,
+  JobOrders,
+  JobRun,
+  NameUser,
+  Reach,
+  UsedName,
+} from '@corral/recipes/internal';
 import type { InstancePool, InstanceSpec, PoolOptions, Registration } from '@corral/registry';
 import type { DeclarationResult, GroupOptions, ShardMap, ShardWorker, ShardWorkerOptions } from '@corral/sharding';
 import type { HostClock } from '@corral/timing';
@@ -109,13 +118,14 @@ export abstract class Coordination {
   abstract lead(election: string, id: string, action: (grant: Grant) => Promise<void>, call: Call): Promise<void>;
   /** Yields how many processes lead or wait in line, now and after each change, until the signal aborts. */
   abstract countContenders(election: string, call: Call): AsyncIterable<number>;
-  /** Waits in line for the lock of a job, and holds it until the action has ended. */
-  abstract inTurn<T>(
+  /** Claims a run once, and waits while Corral is unreachable. `claimNow` is called just before the claim is sent. */
+  abstract claimRun(
     job: string,
-    action: (turn: JobTurn) => Promise<T>,
+    claimNow: () => JobClaim,
     call: Call & { readonly silenceMs?: number | undefined },
-  ): Promise<T>;
-  abstract readJob(job: string, call: Call): Promise<ReplicaJobHistory>;
+  ): Promise<ClaimedRun | ClaimRefusal>;
+  /** Yields the orders for the replicas of a job, now and after each change, until the signal aborts. It keeps no process alive. */
+  abstract followJob(job: string, call: Call): AsyncIterable<JobOrders>;
   /** Waits while Corral is unreachable. */
   abstract storeRun(job: string, run: JobRun, call: Call): Promise<void>;
   /** The candidate does nothing before `run`. @throws InvalidOptionError */

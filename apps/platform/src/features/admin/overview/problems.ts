@@ -1,7 +1,7 @@
 import { namesBelow } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
-import { COLLISION_REMEDIES, lastFailureOf, listJobs } from '@corral/recipes/internal';
+import { COLLISION_REMEDIES, listJobs } from '@corral/recipes/internal';
 import { type NameCollision, readNameCollisions } from '@corral/serving';
 import { inBatches } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
@@ -42,24 +42,14 @@ export class Problems {
         namesBelow(this.ensemble.client, '/sharding', this.ensemble.deadline()),
         readNameCollisions(this.ensemble.client, this.ensemble.deadline()),
         this.fleet.conditions(),
-        listJobs(this.ensemble.client, { signal: this.ensemble.deadline() }),
+        listJobs(this.ensemble.client, this.ensemble.clock.wallClockMs(), { signal: this.ensemble.deadline() }),
       ]);
       const ofServices = conditions.flatMap(({ service: name, state, text }): ProblemView[] =>
         state === 'idle' ? [] : [{ kind: 'service', name, text, isCritical: state === 'unserved' }],
       );
-      const ofJobs = jobs.flatMap((job): ProblemView[] => {
-        const run = lastFailureOf(job, this.ensemble.clock.wallClockMs());
-        return run
-          ? [
-              {
-                kind: 'job',
-                name: job.name,
-                text: `the last run, on ${run.process}, ended as ${run.state}: ${run.error}`,
-                isCritical: false,
-              },
-            ]
-          : [];
-      });
+      const ofJobs = jobs.flatMap(({ name, problems = [] }) =>
+        problems.map(({ text }): ProblemView => ({ kind: 'job', name, text, isCritical: false })),
+      );
       const found = await Promise.all([
         inBatches(scopes, (scope) => examine('application', scope.name, this.#rejections(scope))),
         inBatches(failoverGroups, (group) => examine('failover-group', group, this.#failoverTrouble(group))),

@@ -1,6 +1,6 @@
 import type { Transition } from '@corral/failover';
 import { decodeRecord, hash32 } from '@corral/primitives';
-import { decodeRuns, hasFailed, type JobRun, jobRunsPathOf } from '@corral/recipes/internal';
+import { decodeJob, hasFailed, jobRecordPathOf, type JobRun } from '@corral/recipes/internal';
 import type { Layout } from '@corral/registry/internal';
 import { decodeOrder, decodeRoster } from '@corral/sharding/internal';
 import { instanceOfRun } from '../../coordination/instance-of-run.js';
@@ -12,6 +12,7 @@ const TRANSITIONS_MAX = 20;
 /** If a worker has more shards than this, its fact holds their number instead of their names. */
 const SHARDS_KEPT_MAX = 256;
 const SHARDS_NAMED_MAX = 8;
+const REASON_LENGTH_MAX = 500;
 
 interface ProcessFact {
   readonly host?: string | undefined;
@@ -118,9 +119,13 @@ export const GROUP_SOURCES: readonly Source[] = [candidates, transitionSource, o
 
 /** The fact is the last run that has gone wrong, so the runs that finish cost the timeline nothing. */
 export const jobSource = ({ root }: Layout): Source<JobRun> => ({
-  pattern: jobRunsPathOf('*'),
+  pattern: jobRecordPathOf('*'),
   reading: 'budgeted',
-  factOf: ({ data }) => decodeRuns(data).find(hasFailed),
+  factOf: ({ data }) => {
+    const run = decodeJob(data).runs.find(hasFailed);
+    // The facts are stored, and the timeline has no use for a stack.
+    return run && { ...run, stack: undefined, error: run.error?.slice(0, REASON_LENGTH_MAX) };
+  },
   describe: ({ after, before, names: [name = ''] }, facts) => {
     if (after === undefined || after.dueAtMs <= (before?.dueAtMs ?? -1)) return [];
     const { error: reason, process, state } = after;
@@ -138,7 +143,7 @@ export const jobSource = ({ root }: Layout): Source<JobRun> => ({
         subject: { kind: 'job', name },
         text: `A run of job ${name} ${outcome}: ${reason ?? 'no reason was given'}`,
         process,
-        host: instanceOfRun(name, namesakes)?.host,
+        host: instanceOfRun(name, namesakes)?.host ?? after.host,
         reason,
       },
     ];

@@ -12,6 +12,7 @@ import {
 } from '../operation.js';
 import { invalidField, ProblemError } from '../problem.js';
 import { theLock } from '../subject.js';
+import type { JobControlOperations } from './job-control.js';
 import type { ContenderInfo, JobList, NameList } from './responses.js';
 
 export const HOLDING_KINDS = ['lock', 'semaphore', 'election'] as const;
@@ -112,10 +113,10 @@ export interface CoordinationOperations {
   readonly resize: Operation<Pick<Holdable, 'name'> & PermitsDto, void>;
 }
 
-export interface CoordinationApi extends CoordinationOperations {
+export interface CoordinationApi extends CoordinationOperations, JobControlOperations {
   readonly list: Operation<Pick<Holdable, 'kind'>, NameList>;
   readonly holders: Operation<Holdable, Holders>;
-  /** Lists the scheduled jobs with their last runs. */
+  /** Lists the scheduled jobs with their schedules and last runs. */
   readonly jobs: Operation<Nothing, JobList>;
   /** @throws ProblemError `held` when `waitMs` is over */
   acquire(request: AcquireRequest, options?: Pick<CallOptions, 'signal'>): Promise<Hold>;

@@ -1,18 +1,13 @@
 import { FastPath } from '../input/fast-path.js';
-import { type JobRun, RUN_ERROR_LENGTH_MAX, RUN_STATES } from '@corral/recipes/internal';
+import { type JobOrders, type JobRun, RUN_ERROR_LENGTH_MAX, RUN_STATES } from '@corral/recipes/internal';
 import { ChoiceField, FlagField, IntegerField, TextField } from '../input/fields.js';
-import { NAME, type NameRule, ZNODE_NAME } from '../input/names.js';
-import type { Feature, Nothing, Operation } from '../operation.js';
+import { NAME } from '../input/names.js';
+import type { Feature, Nothing, Operation, Stream } from '../operation.js';
 import { theLock } from '../subject.js';
 import { AcquireDto } from './coordination.js';
-import type { HeldLease, JobList, JobState } from './responses.js';
-
-/** Corral keeps its own znodes among the jobs, under names that begin with an underscore. */
-const JOB_NAME: NameRule = {
-  ...ZNODE_NAME,
-  rule: `${ZNODE_NAME.rule}, and must not begin with _`,
-  accepts: (value) => ZNODE_NAME.accepts(value) && !(value as string).startsWith('_'),
-};
+import { JobClaimDto, UNIX_MS } from './job-claims.js';
+import { JOB_NAME, type JobRef } from './job-control.js';
+import type { ClaimAnswer, HeldLease, JobList, JobState } from './responses.js';
 
 /** A run of a job that has ended. */
 @FastPath()
@@ -26,8 +21,6 @@ export class JobRunDto {
   readonly dueAtMs!: number;
 }
 
-const TIME = { min: 0, max: Number.MAX_SAFE_INTEGER, example: 1_800_000_000_000 };
-
 /** The state of a run, for the history of its job. */
 export class StoredRunDto extends JobRunDto implements JobRun {
   @ChoiceField({ description: 'How far the run has come', choices: RUN_STATES })
@@ -39,24 +32,26 @@ export class StoredRunDto extends JobRunDto implements JobRun {
   @TextField({ description: 'The name of the process that runs it', min: 1, max: 255, example: 'web-1' })
   readonly process!: string;
 
-  @IntegerField({ description: 'When the attempt began, in Unix milliseconds', ...TIME })
+  @TextField({ description: 'The host of that process', optional: true, min: 1, max: 255, example: 'host-7' })
+  readonly host?: string | undefined;
+
+  @IntegerField({ description: 'When the attempt began, in Unix milliseconds', ...UNIX_MS })
   readonly beganAtMs!: number;
 
-  @IntegerField({ description: 'When the run ended, in Unix milliseconds', optional: true, ...TIME })
-  readonly endedAtMs?: number;
+  @IntegerField({ description: 'When the run ended, in Unix milliseconds', optional: true, ...UNIX_MS })
+  readonly endedAtMs?: number | undefined;
 
   @TextField({ description: 'Why the run failed or was abandoned', optional: true, max: RUN_ERROR_LENGTH_MAX })
-  readonly error?: string;
+  readonly error?: string | undefined;
+
+  @TextField({ description: 'The stack of the error', optional: true, max: RUN_ERROR_LENGTH_MAX })
+  readonly stack?: string | undefined;
 
   @FlagField({
     description: 'Whether its caller passed arguments, so that no later replica resumes it',
     optional: true,
   })
-  readonly hasArguments?: boolean;
-}
-
-export interface JobRef {
-  readonly name: string;
+  readonly hasArguments?: boolean | undefined;
 }
 
 export interface JobLeaseRef extends JobRef {
@@ -64,11 +59,14 @@ export interface JobLeaseRef extends JobRef {
 }
 
 /**
- * The operations on a job that every replica schedules. Each replica takes the job's lock, and runs the job unless the last recorded run
- * was for the same firing.
+ * The operations of the replicas of a job. The SDK claims a run and finishes it. A program with rules of its own acquires the job's lock
+ * instead, and runs the job unless the last recorded run was for the same firing.
  */
 export interface JobOperations {
   readonly list: Operation<Nothing, JobList>;
+  readonly claim: Operation<JobRef & JobClaimDto, ClaimAnswer>;
+  readonly finish: Operation<JobLeaseRef & StoredRunDto, void>;
+  readonly watchOrders: Stream<JobRef, JobOrders>;
   readonly storeRun: Operation<JobRef & StoredRunDto, void>;
   readonly get: Operation<JobRef, JobState>;
   readonly acquire: Operation<JobRef & AcquireDto, HeldLease>;
@@ -87,10 +85,35 @@ export const JOBS: Feature<JobOperations> = {
   operations: {
     list: {
       id: 'listJobs',
-      summary: 'List the scheduled jobs with their last runs',
+      summary: 'List the scheduled jobs with their schedules and last runs',
       http: 'GET /v1/jobs',
       role: 'reader',
       on: () => ({ kind: 'anything' }),
+    },
+    claim: {
+      id: 'claimJobRun',
+      summary: 'Declare the schedule of a job, and open a run with a lease if one is due',
+      http: 'POST /v1/jobs/{name}/claims',
+      input: JobClaimDto,
+      report: 'body',
+      ...OF_HOLDER,
+    },
+    finish: {
+      id: 'finishJobRun',
+      summary: 'Store the outcome of a run, and release its lease if that has not ended',
+      http: `PUT ${LEASE}/outcome`,
+      status: 204,
+      input: StoredRunDto,
+      report: 'body',
+      ...OF_HOLDER,
+    },
+    watchOrders: {
+      id: 'watchJobOrders',
+      summary: 'Server-sent events: whether a run of a job waits for a replica, or must stop',
+      http: 'GET /v1/jobs/{name}/orders/watch',
+      events: ['full'],
+      role: 'reader',
+      on: theLock,
     },
     storeRun: {
       id: 'storeJobRun',

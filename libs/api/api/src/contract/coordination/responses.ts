@@ -1,4 +1,4 @@
-import type { JobHistory, JobRun } from '@corral/recipes/internal';
+import type { ClaimRefusal, JobRun, JobStatus } from '@corral/recipes/internal';
 import type { Fence } from '@corral/client';
 
 /** A process that holds or waits for a lock, a permit or a leadership. */
@@ -52,13 +52,21 @@ export interface JobState {
   readonly isHostEvacuated?: boolean;
 }
 
+/** The answer to a claim. */
+export interface ClaimAnswer {
+  /** With `wait` and `unreported`, the replica claims again. With `run`, it has the run and its lease. */
+  readonly outcome: ClaimRefusal | 'run';
+  readonly run?: JobRun;
+  readonly lease?: HeldLease;
+}
+
 /** The scheduled jobs that the caller may read. */
 export interface JobList {
   readonly jobs: readonly ListedJob[];
 }
 
 /** A job with its last runs. */
-export interface ListedJob extends JobHistory {
+export interface ListedJob extends JobStatus {
   /** The processes of its runs that are registered instances now. Only a platform lists them. */
   readonly instances?: readonly JobInstance[];
 }

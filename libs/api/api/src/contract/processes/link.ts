@@ -19,6 +19,7 @@ const FOLLOW_KINDS = [
   'candidates',
   'shards',
   'name',
+  'job',
 ] as const;
 export type FollowKind = (typeof FOLLOW_KINDS)[number];
 

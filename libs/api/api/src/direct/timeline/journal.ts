@@ -10,7 +10,7 @@ const WRITE_MS_MAX = 5_000;
 
 /** A change by an operator that no other record keeps. */
 export interface JournalAct {
-  readonly kind: 'application' | 'service' | 'failover-group' | 'shard-group' | 'znode' | 'session';
+  readonly kind: 'application' | 'service' | 'failover-group' | 'shard-group' | 'job' | 'znode' | 'session';
   readonly name: string;
   readonly text: string;
 }

@@ -1,14 +1,12 @@
 import { type Grant, type GrantEnd, GrantLostError } from '@corral/recipes';
-import { clockedSignal, DerivedGrant, type JobTurn, leadEachTerm, thenRelease } from '@corral/recipes/internal';
+import { clockedSignal, DerivedGrant, leadEachTerm } from '@corral/recipes/internal';
 import { onAbort } from '@corral/timing';
 import { HOLDINGS } from '../../contract/coordination/holdings.js';
-import { JOBS } from '../../contract/coordination/jobs.js';
-import type { JobState } from '../../contract/coordination/responses.js';
 import { acquireHold, type Contender } from '../acquire-hold.js';
 import type { LeasedHold } from '../leased-hold.js';
 import { routesOf } from '../routes.js';
 import { ElectionLine } from './election-line.js';
-import { endLease, endLeaseAfterOutage, type RoleContext, untilAnswered } from './retries.js';
+import { endLease, endLeaseAfterOutage, type RoleContext } from './retries.js';
 
 /**
  * The default time to live of a lease, after which another replica takes over from a crashed one. It leaves room for one renewal at a platform that
@@ -48,40 +46,6 @@ export function lead(
   return leadEachTerm(campaign, action, signal);
 }
 
-/** Waits for the lock of a job, and holds it until the action has ended. @throws GrantLostError if it was lost meanwhile */
-export async function inTurn<T>(
-  context: RoleContext,
-  { id, name, silenceMs = 0 }: Pick<Contender, 'id' | 'name'> & { readonly silenceMs?: number | undefined },
-  action: (turn: JobTurn) => Promise<T>,
-  signal: AbortSignal,
-): Promise<T> {
-  const { connection } = context;
-  const routes = routesOf(connection, JOBS);
-  // A holder gives up a twentieth of its lease early.
-  const ttlMs = TTL_MS + Math.ceil(silenceMs * 1.06);
-  // The process polls instead of waiting in line, because a place in line belongs to a platform's session. After a crash of that platform,
-  // the place would block the job for longer than a firing may last.
-  const { grant, leaseId } = await acquire(context, { kind: 'lock', name, id, ttlMs, waitMs: 0, routes }, signal);
-  const limit = { signal: grant.signal, timeoutMs: TTL_MS / 2 };
-  const read = (): Promise<JobState> => untilAnswered(connection, grant.signal, () => routes.get({ name }, limit));
-  const turn: JobTurn = {
-    grant,
-    serverTimeMs: async () => (await read()).serverTimeMs,
-    recordRun: async (dueAtMs) => {
-      try {
-        await untilAnswered(connection, grant.signal, () => routes.recordRun({ name, leaseId, dueAtMs }, limit));
-      } catch (error) {
-        if (grant.isHeld) throw error;
-      }
-    },
-  };
-  return thenRelease(grant, async () => {
-    const result = await action(turn);
-    grant.throwIfLost();
-    return result;
-  });
-}
-
 /** Waits until the process holds the grant, through any outage. */
 export async function acquire(
   context: RoleContext,
@@ -92,7 +56,7 @@ export async function acquire(
   return { grant: grantOf(context, hold), leaseId: hold.leaseId };
 }
 
-function grantOf(context: RoleContext, hold: LeasedHold): Grant {
+export function grantOf(context: RoleContext, hold: LeasedHold): Grant {
   const { fence } = hold;
   const ended = new AbortController();
   let reason: GrantEnd = 'session-ended';

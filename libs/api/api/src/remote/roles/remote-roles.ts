@@ -2,7 +2,15 @@ import type { CandidateOptions } from '@corral/failover';
 import type { Scope, SubscribeOptions } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
 import type { Grant } from '@corral/recipes';
-import type { JobRun, JobTurn, NameUser, ReplicaJobHistory, UsedName } from '@corral/recipes/internal';
+import type {
+  ClaimedRun,
+  ClaimRefusal,
+  JobClaim,
+  JobOrders,
+  JobRun,
+  NameUser,
+  UsedName,
+} from '@corral/recipes/internal';
 import type { InstancePool, InstanceSpec, PoolOptions, Registration, RegistryOptions } from '@corral/registry';
 import { checkRegistryOptionNames, REGISTRY_OPTIONS } from '@corral/registry/internal';
 import type { DeclarationResult, GroupOptions, ShardWorker, ShardWorkerOptions } from '@corral/sharding';
@@ -14,7 +22,6 @@ import type { NameUserList } from '../../contract/names/names.js';
 import { isProblem } from '../../contract/problem.js';
 import type { RegisterOptions } from '../../contract/registry/registry.js';
 import { OpenHandles } from '../../open-handles.js';
-import { ownHostHeader } from '../acquire-hold.js';
 import type { Connection } from '../connection.js';
 import { Link } from '../link/link.js';
 import { watchOnLink } from '../link/watch-on-link.js';
@@ -22,7 +29,8 @@ import type { Reachability } from '../reachability.js';
 import { routesOf } from '../routes.js';
 import { RemoteActives } from './actives.js';
 import { declareShards } from './declare-shards.js';
-import { inTurn, lead, TTL_MS } from './grants.js';
+import { lead, TTL_MS } from './grants.js';
+import { claimThroughPlatform, reportOf } from './job-claims.js';
 import { LeasedCandidate } from './leased-candidate.js';
 import { LeasedWorker } from './leased-worker.js';
 import { RemotePools } from './pools.js';
@@ -123,30 +131,23 @@ export class RemoteRoles {
       yield data.holders.length + data.waiting.length;
   }
 
-  inTurn<T>(
+  claimRun(
     name: string,
-    action: (turn: JobTurn) => Promise<T>,
-    { signal, silenceMs }: Call & { readonly silenceMs?: number | undefined },
-  ): Promise<T> {
-    return inTurn(this.#context, { name, id: this.#options.processName, silenceMs }, action, signal);
+    claimNow: () => JobClaim,
+    call: Call & { readonly silenceMs?: number | undefined },
+  ): Promise<ClaimedRun | ClaimRefusal> {
+    return claimThroughPlatform(this.#context, name, claimNow, call);
   }
 
-  async readJob(name: string, { signal }: Call): Promise<ReplicaJobHistory> {
-    const { connection } = this.#context;
-    const {
-      isHostEvacuated,
-      lastRunMs,
-      runs = [],
-    } = await untilAnswered(connection, signal, () =>
-      routesOf(connection, JOBS).get({ name }, { signal, timeoutMs: TTL_MS / 2, headers: ownHostHeader() }),
-    );
-    return { name, lastRunMs, runs, isHostEvacuated };
+  async *followJob(name: string, { signal }: Call): AsyncIterable<JobOrders> {
+    const watch = { kind: 'job', request: { name }, signal, isBackground: true } as const;
+    for await (const { data, isRepeated } of follow<JobOrders>(this.#context, watch)) if (!isRepeated) yield data;
   }
 
   async storeRun(name: string, run: JobRun, { signal }: Call): Promise<void> {
     const { connection } = this.#context;
     await untilAnswered(connection, signal, () =>
-      routesOf(connection, JOBS).storeRun({ ...run, name }, { signal, timeoutMs: TTL_MS / 2 }),
+      routesOf(connection, JOBS).storeRun({ ...reportOf(run), name }, { signal, timeoutMs: TTL_MS / 2 }),
     );
   }
 

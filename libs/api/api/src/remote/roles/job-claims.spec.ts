@@ -1,30 +1,32 @@
 import { type PlatformClient, PlatformUnreachableError } from '@corral/platform-client';
+import type { ClaimedRun, JobClaim } from '@corral/recipes/internal';
 import { HostClock } from '@corral/timing';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { ProblemError } from '../../contract/problem.js';
 import { Connection } from '../connection.js';
-import { inTurn } from './grants.js';
+import { claimThroughPlatform } from './job-claims.js';
 
 const LEASE = { leaseId: 'lease', ttlMs: 10_000, heartbeatEveryMs: 3000, fence: { path: '/report' } };
+const GRANTED = { ...LEASE, outcome: 'run', run: {}, lease: LEASE };
+const claimNow = () => ({}) as JobClaim;
 
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-/** Stops a process 10 ms after it has asked for a job's lock. The platform's answer, a lease, arrives after `answerMs`. */
+/** Stops a process 10 ms after it has claimed a run. The platform's answer, a lease, arrives after `answerMs`. */
 async function stopWhileAsking(answerMs: number) {
   const events: string[] = [];
   const request = (method: string, _path: string, { signal }: { signal?: AbortSignal }) =>
     new Promise((resolve, reject) => {
       events.push(method);
       signal?.addEventListener('abort', () => reject(signal.reason as Error));
-      setTimeout(() => resolve(LEASE), method === 'post' ? answerMs : 1);
+      setTimeout(() => resolve(GRANTED), method === 'post' ? answerMs : 1);
     });
   const connection = new Connection({ request } as unknown as PlatformClient, HostClock.system, () => 0.5, 'ada');
   const context = { connection, logger: () => undefined, closed: new AbortController().signal };
   const stopping = new AbortController();
-  const job = () => Promise.resolve(events.push('ran'));
-  inTurn(context, { id: 'web-1', name: 'report' }, job, stopping.signal).catch((error: Error) =>
-    events.push(error.message),
+  claimThroughPlatform(context, 'report', claimNow, { signal: stopping.signal }).then(
+    () => events.push('claimed'),
+    (error: Error) => events.push(error.message),
   );
   await jest.advanceTimersByTimeAsync(10);
   stopping.abort(new Error('stopped'));
@@ -32,8 +34,8 @@ async function stopWhileAsking(answerMs: number) {
   return events;
 }
 
-it('releases a lease whose answer was on its way when the process stopped, and does not run the job', async () => {
-  expect(await stopWhileAsking(50)).toEqual(['post', 'delete', 'stopped']);
+it('reads a run whose answer was on its way when the process stopped, so that it can be given back', async () => {
+  expect(await stopWhileAsking(50)).toEqual(['post', 'claimed']);
 });
 
 it('waits only a second for the answer of a platform that hangs', async () => {
@@ -48,13 +50,13 @@ async function releasesAfterOutage(runMs: number, outageEndMs: number) {
     methods.push(method);
     const isDown = Date.now() - startMs > 1000 && Date.now() - startMs < outageEndMs;
     const failures = [{ url: 'http://127.0.0.1:8181', cause: new Error('ECONNREFUSED') }];
-    return isDown ? Promise.reject(new PlatformUnreachableError(failures)) : Promise.resolve(LEASE);
+    return isDown ? Promise.reject(new PlatformUnreachableError(failures)) : Promise.resolve(GRANTED);
   };
   const connection = new Connection({ request } as unknown as PlatformClient, HostClock.system, () => 0.5, 'ada');
   const context = { connection, logger: () => undefined, closed: new AbortController().signal };
   setTimeout(() => connection.reachability.noteAnswer(), outageEndMs);
-  const job = () => new Promise((resolve) => setTimeout(resolve, runMs));
-  inTurn(context, { id: 'web-1', name: 'report' }, job, new AbortController().signal).catch(() => undefined);
+  const claimed = await claimThroughPlatform(context, 'report', claimNow, { signal: context.closed });
+  setTimeout(() => void (claimed as ClaimedRun).lock.release(), runMs);
   await jest.advanceTimersByTimeAsync(30_000);
   return methods.filter((method) => method === 'delete').length;
 }
@@ -71,21 +73,4 @@ it('releases a lease that has run out once the platforms are back, because they 
 
 it('keeps trying to release a lease that it still holds', async () => {
   expect(await releasesAfterOutage(4000, 4500)).toBeGreaterThan(1);
-});
-
-it('asks for a job again soon if its holder has not yet released it at the end of a long outage', async () => {
-  const startMs = Date.now();
-  const askedAtMs: number[] = [];
-  const request = (method: string) => {
-    const failures = [{ url: 'http://127.0.0.1:8181', cause: new Error('ECONNREFUSED') }];
-    if (Date.now() - startMs < 60_000) return Promise.reject(new PlatformUnreachableError(failures));
-    const isFirst = method === 'post' && askedAtMs.push(Date.now()) === 1;
-    return isFirst ? Promise.reject(new ProblemError('held', 'another process has it')) : Promise.resolve(LEASE);
-  };
-  const connection = new Connection({ request } as unknown as PlatformClient, HostClock.system, () => 0.5, 'ada');
-  const context = { connection, logger: () => undefined, closed: new AbortController().signal };
-  const ran = inTurn(context, { id: 'web-1', name: 'report' }, () => Promise.resolve(), new AbortController().signal);
-  await jest.advanceTimersByTimeAsync(70_000);
-  await ran;
-  expect(askedAtMs[1]! - askedAtMs[0]!).toBeLessThan(1000);
 });

@@ -1,8 +1,9 @@
-import type { JobRun } from '@corral/recipes/internal';
 import { describe, expect, it } from '@jest/globals';
-import { planRun } from './plan-run.js';
+import { decideClaim } from './decide-claim.js';
+import type { JobRun } from './job-record.js';
 
 const START_MS = 1e12;
+const CLAIM = { id: 'c', process: 'a', host: 'h', uptimeMs: 0, attemptsMax: 3, ageMsMax: 1000 };
 
 type Replicas = readonly (readonly number[])[];
 
@@ -14,9 +15,12 @@ function runsOf(...replicas: Replicas): number[] {
   const runs: JobRun[] = [];
   for (const { atMs, sinceLastCallMs } of calls.sort((a, b) => a.atMs - b.atMs)) {
     const firedAtMs = START_MS + atMs;
-    const firing = { firedAtMs, sinceLastCallMs };
-    const { next } = planRun({ name: 'job', lastRunMs: 0, runs: runs.slice(0, 20) }, firing, firedAtMs);
-    if (next !== undefined) runs.unshift({ ...next, state: 'finished', process: 'a', beganAtMs: firedAtMs });
+    const record = { name: 'job', lastRunMs: 0, runs: runs.slice(0, 20) };
+    const { answer } = decideClaim(
+      { record, isLocked: false, isHostEvacuated: false, nowMs: firedAtMs },
+      { ...CLAIM, nowMs: firedAtMs, call: { firedAtMs, sinceLastCallMs } },
+    );
+    if (typeof answer !== 'string') runs.unshift({ ...answer, state: 'finished', claimId: undefined });
   }
   return runs.map(({ dueAtMs }) => dueAtMs - START_MS).reverse();
 }
