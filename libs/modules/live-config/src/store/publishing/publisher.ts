@@ -19,8 +19,9 @@ import { judgingOf } from '../../records/release-watch.js';
 import { checkRolloutSpec } from '../../records/rollout-spec.js';
 import type { ReleaseResult, ReleaseSource, RollbackOptions } from '../../records/types.js';
 import { type Group, groupsOf } from '../../rollout/groups.js';
+import { listed } from '../../rollout/rollout-evidence.js';
 import { budgetOf, type TimeBudget } from '../../values/background/run-in-background.js';
-import { ApprovalRequiredError, ForbiddenError, ValidationError } from '../../values/errors.js';
+import { ApprovalRequiredError, ForbiddenError, InvalidInputError, ValidationError } from '../../values/errors.js';
 import { limits } from '../../values/limits.js';
 import { checkText, describeScope, type Scope } from '../../values/names.js';
 import { unlessDenied } from '../../znodes/client-port.js';
@@ -209,11 +210,16 @@ export class Publisher {
     };
   }
 
-  /** Refuses a release that would reach nobody, or that a running replica would reject. Returns whether any replica runs. */
-  async #checkAudience({ scope, signal, source }: Intent, record: ReleaseRecord, draft: Draft): Promise<boolean> {
+  /** Refuses a release that would reach nobody, or that a running replica would or might reject. Returns whether any replica runs. */
+  async #checkAudience(
+    { isEmergency, scope, signal, source }: Intent,
+    record: ReleaseRecord,
+    draft: Draft,
+  ): Promise<boolean> {
     const { preflight, reader } = this.#in;
-    const asking = preflight.ask({ scope, release: record.release, draft }, undefined, signal);
-    const { accepted = [], rejected = [], unknown = [] } = (await asking.catch(unlessDenied)) ?? {};
+    const asking = preflight.askBeforeRelease({ scope, release: record.release, draft }, signal);
+    const { report, silentApplications = [] } = (await asking.catch(unlessDenied)) ?? {};
+    const { accepted = [], rejected = [], unknown = [] } = report ?? {};
     if (rejected.length > 0) {
       const issues = rejected.slice(0, REJECTIONS_MAX).map(({ error, instanceId }) => {
         return { document: '*', path: '', message: `${instanceId} would reject ${error}`, profiles: [] };
@@ -222,6 +228,11 @@ export class Publisher {
         ? 'pass --type string, or quote the value in a file'
         : 'correct it, or release it with --force';
       throw new ValidationError(issues, remedy);
+    }
+    // One frozen replica must not hold a release up, but if all are silent, as under load, nothing has validated it.
+    if (silentApplications.length > 0 && isEmergency !== true) {
+      const cause = `no replica of ${listed(silentApplications)} has answered the preflight`;
+      throw new InvalidInputError('release', `was refused: ${cause}; try again, or pass --emergency REASON`);
     }
     const hasReplicas = accepted.length + unknown.length > 0;
     // The plan of a folder checks the names itself, because it knows which applications belong together.

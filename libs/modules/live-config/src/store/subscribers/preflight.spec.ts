@@ -85,3 +85,38 @@ it('finds an instance that lacks the key', async () => {
   const report = await stage.runFor(1000, stage.store(client, { keys }).preflight(request('password: "{encrypt}x"')));
   expect([ids(report.accepted), ids(report.rejected)]).toEqual([['with'], ['without']]);
 });
+
+async function subscribeAndFreeze(instanceId: string): Promise<void> {
+  const cutOff = await stage.client();
+  stage.subscribe(cutOff, { instanceId });
+  await stage.pass(1000);
+  stage.ensemble.cut(cutOff);
+}
+
+it('refuses a release if no replica has answered, unless it is an emergency', async () => {
+  await subscribeAndFreeze('frozen');
+  const refused = store.publish(request('percent: 60')).catch((error: Error) => error.message);
+  const urgent = store.publish({ ...request('percent: 70'), emergency: 'all replicas hang' });
+  const [refusal, { release }] = await stage.runFor(5500, Promise.all([refused, urgent]));
+  expect(refusal).toMatch(/no replica of cart has answered the preflight.*--emergency/su);
+  expect(release).toMatchObject({ release: 2, emergency: true });
+});
+
+it('lets a release pass one frozen replica', async () => {
+  stage.subscribe(client, { instanceId: 'alive' });
+  await subscribeAndFreeze('frozen');
+  expect((await stage.runFor(5500, store.publish(request('percent: 60')))).release.release).toBe(2);
+});
+
+it('does not make a release wait for a replica that cannot validate', async () => {
+  const cutOff = await stage.client();
+  stage.subscribe(cutOff, { instanceId: 'unchecked' });
+  await stage.pass(1000);
+  stage.ensemble.cut(cutOff);
+  const acks = '/corral/config/shop/cart/acks';
+  const path = `${acks}/${(await stage.run(client.children(acks)))[0]!}`;
+  const ack = JSON.parse(String((await stage.run(client.get(path))).data)) as { details: object };
+  const details = { ...ack.details, abilities: { countsRequests: false, validates: false } };
+  await stage.run(client.set(path, JSON.stringify({ ...ack, details })));
+  expect((await stage.runFor(50, store.publish(request('percent: 60')))).release.release).toBe(2);
+});

@@ -42,6 +42,15 @@ export interface PreflightReport {
   readonly unknown: readonly (PreflightInstance & { readonly reason: string })[];
 }
 
+export interface PreflightOutcome {
+  readonly report: PreflightReport;
+  /** The applications that have replicas which were asked and are still present, but none that has answered. */
+  readonly silentApplications: readonly string[];
+}
+
+const answersPreflights = ({ details }: Ack): boolean => details !== undefined;
+const canValidate = (ack: Ack): boolean => answersPreflights(ack) && ack.details?.abilities?.validates !== false;
+
 /** A release that was checked but not made. */
 export interface PreflightSubject {
   readonly scope: Scope;
@@ -68,7 +77,22 @@ export class Preflight {
     this.#subscribers = subscribers;
   }
 
+  /** Asks every instance that answers preflights, for a person who wants to know. */
   async ask(candidate: PreflightSubject, timeoutMs = TIMEOUT_MS, signal?: AbortSignal): Promise<PreflightReport> {
+    return (await this.#ask(candidate, answersPreflights, timeoutMs, signal)).report;
+  }
+
+  /** Asks only the instances that can validate, because every release waits for the answers. */
+  askBeforeRelease(candidate: PreflightSubject, signal?: AbortSignal): Promise<PreflightOutcome> {
+    return this.#ask(candidate, canValidate, TIMEOUT_MS, signal);
+  }
+
+  async #ask(
+    candidate: PreflightSubject,
+    isAsked: (ack: Ack) => boolean,
+    timeoutMs: number,
+    signal: AbortSignal | undefined,
+  ): Promise<PreflightOutcome> {
     const { scope, release, draft } = candidate;
     const defaults = candidate.defaults && {
       release: candidate.defaults.release,
@@ -78,7 +102,7 @@ export class Preflight {
     const which = scope.application === undefined ? 'defaults' : 'own';
     const request = encodePreflightRequest({ id, which, release, documents: draft.documents, defaults });
     const acks = await this.#subscribers.acks(scope, signal);
-    const pending = new Set([...acks].flatMap(([path, { details }]) => (details === undefined ? [] : [path])));
+    const pending = new Set([...acks].flatMap(([path, ack]) => (isAsked(ack) ? [path] : [])));
     if (pending.size > 0) {
       // The contents are stored so that the instances can read them. No release refers to them, so the collector removes them later.
       for (const one of [candidate, candidate.defaults].filter((each) => each !== undefined)) {
@@ -106,7 +130,10 @@ export class Preflight {
     } finally {
       await Promise.all([...posted].map((path) => this.#withdraw(path, request)));
     }
-    return reportOf(await this.#masked(acks, candidate, signal), id, (ack) => posted.has(questionOf(ack)));
+    const report = reportOf(await this.#masked(acks, candidate, signal), id, (ack) => posted.has(questionOf(ack)));
+    const silent = new Set([...pending].map(applicationOfAck));
+    for (const [path, { details }] of acks) if (details?.preflight?.id === id) silent.delete(applicationOfAck(path));
+    return { report, silentApplications: [...silent] };
   }
 
   /** Waits for one subscriber, but not beyond the next poll. Every release is delayed by this wait, so it ends as early as it can. */
