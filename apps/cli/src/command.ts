@@ -6,6 +6,8 @@ export const ExitCode = {
   /** Of `corral config plan`. */
   hasChanges: 3,
   awaitsApproval: 4,
+  /** A release stays in force, but what has got worse during its watch still is. */
+  isSuspected: 5,
   waitTimeout: 124,
   wrapperFailure: 125,
   commandNotExecutable: 126,

@@ -128,6 +128,8 @@ export interface Facts {
   readonly names: readonly NameFacts[];
   /** The keys of each scope that look like secrets, and are stored as plain text. */
   readonly plainSecrets: readonly { readonly scope: string; readonly keys: readonly string[] }[];
+  /** The scopes in which something has got worse after a release, and still is. */
+  readonly suspects: readonly { readonly scope: string; readonly text: string }[];
   readonly unservedVersions: readonly UnservedVersion[];
 }
 
@@ -151,6 +153,7 @@ export function joinFacts(settingsFile: SettingsFile, parts: readonly PartialFac
     members: parts.flatMap(({ members = [] }) => members),
     names: parts.flatMap(({ names = [] }) => names),
     plainSecrets: parts.flatMap(({ plainSecrets = [] }) => plainSecrets),
+    suspects: parts.flatMap(({ suspects = [] }) => suspects),
     unservedVersions: parts.flatMap(({ unservedVersions = [] }) => unservedVersions),
   };
 }

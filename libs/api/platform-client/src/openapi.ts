@@ -2749,9 +2749,19 @@ export interface components {
           readonly release: number;
           readonly base: number;
           readonly earlierBases?: readonly number[];
+          readonly unproven?: readonly {
+            readonly release: number;
+            readonly leftMs: number;
+            readonly isAwaited?: boolean;
+          }[];
+          readonly passedAfter?: number;
+          readonly countsFrom?: number;
+          readonly observedMs?: number;
           readonly status: 'watching' | 'passed' | 'suspected';
           readonly reason?: string;
           readonly suspectedAtMs?: number;
+          readonly suspectedRelease?: number;
+          readonly isStanding?: boolean;
           readonly goingBack?: {
             readonly release: number;
             readonly record: {
@@ -2760,15 +2770,19 @@ export interface components {
               readonly encoding: 'plain' | 'brotli';
               readonly parts: number;
             };
+            readonly without?: readonly number[];
+            readonly standsFor?: number;
             readonly replicas: readonly string[];
             readonly staying?: readonly string[];
             readonly programs?: readonly string[];
           };
           readonly result?: string;
+          readonly undoes?: readonly number[];
           readonly restores?: number;
           readonly rollbackError?: string;
+          readonly unseen?: readonly string[];
+          readonly isUnseen?: boolean;
           readonly endsAtMs?: number;
-          readonly endsAfterMs?: number;
         };
         readonly removal?: {
           readonly release: number;
@@ -2824,9 +2838,19 @@ export interface components {
         readonly release: number;
         readonly base: number;
         readonly earlierBases?: readonly number[];
+        readonly unproven?: readonly {
+          readonly release: number;
+          readonly leftMs: number;
+          readonly isAwaited?: boolean;
+        }[];
+        readonly passedAfter?: number;
+        readonly countsFrom?: number;
+        readonly observedMs?: number;
         readonly status: 'watching' | 'passed' | 'suspected';
         readonly reason?: string;
         readonly suspectedAtMs?: number;
+        readonly suspectedRelease?: number;
+        readonly isStanding?: boolean;
         readonly goingBack?: {
           readonly release: number;
           readonly record: {
@@ -2835,15 +2859,19 @@ export interface components {
             readonly encoding: 'plain' | 'brotli';
             readonly parts: number;
           };
+          readonly without?: readonly number[];
+          readonly standsFor?: number;
           readonly replicas: readonly string[];
           readonly staying?: readonly string[];
           readonly programs?: readonly string[];
         };
         readonly result?: string;
+        readonly undoes?: readonly number[];
         readonly restores?: number;
         readonly rollbackError?: string;
+        readonly unseen?: readonly string[];
+        readonly isUnseen?: boolean;
         readonly endsAtMs?: number;
-        readonly endsAfterMs?: number;
       };
       readonly removal?: {
         readonly release: number;

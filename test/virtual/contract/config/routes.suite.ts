@@ -177,6 +177,22 @@ describe('after its rollout, a release', () => {
     expect([release, watch]).toEqual([4, undefined]);
   });
 
+  it('fails its wait and is a problem while its suspicion stands, until the symptom ends', async () => {
+    const problems = async () => JSON.stringify((await two.apis[0].get('/v1/overview/problems')).body);
+    await serve(served, 20);
+    await fleet.publish(2, { watchMs: 60_000 } as object);
+    const release = { namespace: two.namespace, application: 'cart', release: 2 };
+    const waiting = awaitRelease(replicas[0]!.api.config, release, { clock: two.stage.clock });
+    const fullDisk: Checkout = () => ['failed', 1, 'POST /checkout'];
+    await serve(fullDisk, 200, (now) => now.watch.status !== 'watching');
+    const outcome = await two.stage.wait(waiting);
+    expect(outcome).toMatchObject({ isSuspected: true, error: expect.stringContaining('did not help') });
+    expect(await problems()).toMatch(/release 2 may be bad: in cart, POST \/checkout failed .* the symptom goes on/);
+    await serve(served, 120, (now) => now.watch.isStanding === undefined);
+    await two.stage.sleep(2000);
+    expect(await problems()).not.toContain(`${two.namespace}/cart`);
+  });
+
   it('stays in force as a suspect if one replica is killed', async () => {
     await fleet.publish(2, { watchMs: 60_000 } as object);
     await two.stage.sleep(10_000);

@@ -2,6 +2,7 @@ import { awaitRelease as awaitOutcome, type ConfigApi, type ReleaseWaitOptions, 
 import type { AcknowledgementReport } from '@corral/live-config';
 import { checkScope, isReached } from '@corral/live-config/internal';
 import type { HostClock } from '@corral/timing';
+import { Exit, ExitCode } from '../../command.js';
 import type { ConnectionOptions } from '../../ensemble/connection-options.js';
 import { hostOf } from '../../host/system-host.js';
 import type { OutputOptions } from '../../output/output-option.js';
@@ -55,6 +56,11 @@ export async function awaitRelease(
   for (const line of outcome.evidence ?? []) writeError(`evidence: ${printable(line)}\n`);
   await say(outcome.error ?? outcome.acknowledgement!.summary);
   return outcome;
+}
+
+/** Ends the command unless the wait has succeeded. @throws Exit */
+export function exitUnlessServed({ error, isSuspected }: WaitOutcome): void {
+  if (error !== undefined) throw new Exit(isSuspected === true ? ExitCode.isSuspected : ExitCode.failure);
 }
 
 /**

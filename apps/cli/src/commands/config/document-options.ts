@@ -11,13 +11,13 @@ import type {
   RolloutSpec,
 } from '@corral/live-config';
 import { checkStrategy } from '@corral/live-config/internal';
-import { CommandFailedError, Exit } from '../../command.js';
+import { CommandFailedError } from '../../command.js';
 import { durationMs, listed } from '../../command-line/parsers.js';
 import { withoutControls } from '../../output/coloured-diff.js';
 import { type OutputOptions, outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { driftLines, groupLine, printable, releasePlanLines, skippedInWords } from './as-code/plan-lines.js';
-import { awaitRelease, pendingRestartOf, reportIfInForce, waitingOf } from './await-release.js';
+import { awaitRelease, exitUnlessServed, pendingRestartOf, reportIfInForce, waitingOf } from './await-release.js';
 import { readSpec } from './read-spec.js';
 import { type StoreOptions, withStore } from './with-store.js';
 
@@ -131,7 +131,7 @@ export function releasing<Args extends unknown[], Own extends OptionValues>(
     .option('--allow-slower', 'the release is meant to make requests slower')
     .option(
       '--watch <duration>',
-      'watch the release for this long instead of 10m, and let --wait include that',
+      'watch the release for this long instead of 10m, and let --wait include that; it exits with 5 if a suspicion still stands',
       durationMs,
     )
     .option('--rollout <strategy>', 'release in stages: a strategy of the namespace, or a YAML file')
@@ -194,5 +194,5 @@ export async function printRelease(
   } finally {
     if (!printsFirst) await print(outcome?.acknowledgement);
   }
-  if (outcome.error !== undefined) throw new Exit();
+  exitUnlessServed(outcome);
 }

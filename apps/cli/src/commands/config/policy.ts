@@ -3,12 +3,11 @@ import type { Approval, NamespacePolicy, PolicyRules } from '@corral/live-config
 import { describeScope, documentId } from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { notes } from '../../command-line/command-table.js';
-import { Exit } from '../../command.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { tableOf } from '../../print-lines.js';
 import { diffLines, printable, stageLines } from './as-code/plan-lines.js';
-import { awaitRelease, waitingOf } from './await-release.js';
+import { awaitRelease, exitUnlessServed, waitingOf } from './await-release.js';
 import { confirmedOption, keyFileOption, printWarnings, waitOption } from './document-options.js';
 import { readSpec } from './read-spec.js';
 import { withStore } from './with-store.js';
@@ -71,8 +70,7 @@ export function definePolicy(parent: Command): void {
           `approved ${id}: ${release === undefined ? `removed ${scope}` : `${scope} ${release}`}`,
         ]);
         if (wait === undefined || release === undefined) return;
-        const { error } = await awaitRelease(store, scope, release, waitingOf(options, wait));
-        if (error !== undefined) throw new Exit();
+        exitUnlessServed(await awaitRelease(store, scope, release, waitingOf(options, wait)));
       }),
     );
   ofNamespace(parent, 'reject', 'reject or withdraw a proposed change')

@@ -4,10 +4,10 @@ import type { ReleaseInfo, ReleasePlan, ReleaseResult, ScopeStatus } from '@corr
 import { checkScope } from '@corral/live-config/internal';
 import { notes } from '../../command-line/command-table.js';
 import { wholeNumber } from '../../command-line/parsers.js';
-import { CommandFailedError, Exit, UsageError } from '../../command.js';
+import { CommandFailedError, UsageError } from '../../command.js';
 import { show } from '../../output/output-option.js';
 import { diffLines, printable } from './as-code/plan-lines.js';
-import { awaitRelease, waitingOf } from './await-release.js';
+import { awaitRelease, exitUnlessServed, waitingOf } from './await-release.js';
 import {
   emergencyOption,
   keyFileOption,
@@ -157,7 +157,7 @@ async function abort(store: ConfigApi, name: string, status: ScopeStatus, flags:
 async function awaitInForce(store: ConfigApi, name: string, release: number, flags: RollbackFlags): Promise<undefined> {
   await sayInForce(store, name, release, flags);
   if (flags.wait === undefined || release === 0) return;
-  if ((await awaitRelease(store, name, release, waitingOf(flags, flags.wait))).error !== undefined) throw new Exit();
+  exitUnlessServed(await awaitRelease(store, name, release, waitingOf(flags, flags.wait)));
 }
 
 /** A rollback may only abort a rollout, or find nothing to do, so an operator must learn what runs now and what lies before it. */

@@ -169,3 +169,9 @@ it('counts problems and warnings', () => {
   const findings = judge(joinFacts('zoo.cfg', [{ ports: [OPEN], placesWithAllWords: ['a'] }]), NOW_MS);
   expect(summaryOf(findings)).toBe('2 problems, 1 warning');
 });
+
+it('calls a suspicion that still stands a problem', () => {
+  expect(judged({ suspects: [{ scope: 'shop/web', text: 'release 2 may be bad' }] })).toEqual([
+    expect.stringMatching(/^problem: shop\/web: .*corral config history shop\/web$/u),
+  ]);
+});

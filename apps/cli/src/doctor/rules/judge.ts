@@ -25,6 +25,7 @@ export function judge(facts: Facts, nowMs: number): Finding[] {
     ...judgeTokens(facts),
     ...judgeMembers(facts),
     ...judgePlainSecrets(facts),
+    ...judgeSuspects(facts),
     ...judgeNames(facts),
     ...judgeMesh(facts),
   ];
@@ -363,6 +364,16 @@ function judgeTokens({ adminTokens }: Facts): Finding[] {
     where: `${file} ("${name}")`,
     why: 'The token has the role admin on "*": one stolen token is enough to change everything.',
     fix: `corral token create ${JSON.stringify(name)} --role ROLE, with the namespace and prefixes that it needs`,
+  }));
+}
+
+function judgeSuspects({ suspects }: Facts): Finding[] {
+  return suspects.map(({ scope, text }) => ({
+    severity: 'problem',
+    where: scope,
+    // Subscribers choose the names of their routes, so these must not reach a terminal as control characters.
+    why: `The watch reports that ${text.replaceAll(/\p{Cc}/gu, '?')}.`,
+    fix: `find the cause in the service's logs, and see what has changed: corral config history ${scope}`,
   }));
 }
 

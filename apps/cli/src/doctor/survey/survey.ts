@@ -2,7 +2,7 @@ import { Client, type ClientOptions, parseConnectString } from '@corral/client';
 import { ACL_POLICY_PATH, type AclPolicy, decodeAclPolicy, parseCredentials } from '@corral/client/internal';
 import { type CoordinatorConfig, loadConfiguration, placeOf } from '@corral/coordinator';
 import { ConfigStore } from '@corral/live-config';
-import { describeScope, documentId, unmarkedSecretsOf } from '@corral/live-config/internal';
+import { describeScope, documentId, unmarkedSecretsOf, watchInWords } from '@corral/live-config/internal';
 import { Perms } from '@corral/model';
 import { loadTlsFiles, loadTrustedCertificates } from '@corral/net';
 import type { PlatformConfig } from '@corral/platform';
@@ -197,13 +197,25 @@ async function withNames(
       () => [],
     );
     const plainSecrets = await readPlainSecrets(client, roots.configRoot).catch(() => []);
-    return [...found, { names: [{ place, collisions }], plainSecrets, unservedVersions }];
+    const suspects = await readSuspects(client, roots.configRoot).catch(() => []);
+    return [...found, { names: [{ place, collisions }], plainSecrets, suspects, unservedVersions }];
   } catch {
     // A secured ensemble is meant to show nothing to a survey without a login, so that is no finding.
     return own.auth?.length ? [...found, { names: [{ place, collisions: undefined }] }] : [...found];
   } finally {
     await client?.close();
   }
+}
+
+async function readSuspects(client: Client, root: string): Promise<Facts['suspects']> {
+  const store = new ConfigStore(client, { root });
+  const found: Facts['suspects'][number][] = [];
+  for (const scope of await store.listScopes()) {
+    // Credentials may read only some of the scopes.
+    const { watch } = (await store.status(scope).catch(() => undefined)) ?? {};
+    if (watch?.isStanding === true) found.push({ scope: describeScope(scope), text: watchInWords(watch) });
+  }
+  return found;
 }
 
 /** Finds the values of the current releases that would be encrypted if they were published now. */

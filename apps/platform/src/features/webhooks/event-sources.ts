@@ -2,6 +2,7 @@ import type { EventKind } from '@corral/api';
 import { DEFAULTS, namesBelow } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { ConfigStore, type ReleaseInfo } from '@corral/live-config';
+import { CONTROLLER } from '@corral/live-config/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
@@ -75,21 +76,24 @@ export class EventSources {
       before: lastRelease + 1,
       ...this.#withDeadline(),
     });
-    const ended = history.filter(({ release }) => release !== rollout?.release).reverse();
+    // Corral stages a release only for an experiment of the watch, which `config.suspected` announces.
+    const isTest = ({ author, staged }: ReleaseInfo): boolean => author === CONTROLLER && staged === true;
+    const ended = history.filter((info) => info.release !== rollout?.release && !isTest(info)).reverse();
     const { namespace, application = DEFAULTS } = scope;
     const events = ended.map((info): SourceEvent => {
       const { release, author, comment, createdAtMs, changes, rollbackOf } = info;
       const reason = whyAborted(info, history[history.indexOf(info) - 1]);
       const restoredRelease = reason === undefined ? rollbackOf : info.parent;
+      const revertedRelease = author === CONTROLLER ? info.revertOf : undefined;
       return {
         key: String(release),
-        type: restoredRelease === undefined ? 'config.released' : 'config.rolled_back',
+        type: (restoredRelease ?? revertedRelease) === undefined ? 'config.released' : 'config.rolled_back',
         atMs: lastRollout?.release === release ? lastRollout.atMs : createdAtMs,
-        data: { namespace, application, release, author, comment, changes, restoredRelease, reason },
+        data: { namespace, application, release, author, comment, changes, restoredRelease, revertedRelease, reason },
       };
     });
     if (watch?.reason === undefined) return events;
-    const { endsAtMs = 0, reason, release, suspectedAtMs: atMs = endsAtMs } = watch;
+    const { endsAtMs = 0, reason, suspectedAtMs: atMs = endsAtMs, suspectedRelease: release = watch.release } = watch;
     return [
       ...events,
       {

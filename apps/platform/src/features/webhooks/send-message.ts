@@ -83,6 +83,7 @@ interface EventData {
   readonly application?: string;
   readonly release?: number;
   readonly restoredRelease?: number;
+  readonly revertedRelease?: number;
   readonly author?: string;
   readonly comment?: string;
   readonly reason?: string;
@@ -99,6 +100,8 @@ interface EventData {
 
 const scopeOf = ({ application, namespace }: EventData): string => `${namespace}/${application}`;
 const noteOf = (text: string | undefined): string => (text ? ` (${text})` : '');
+const undoneIn = ({ restoredRelease, revertedRelease }: EventData): string =>
+  restoredRelease === undefined ? `reverted release ${revertedRelease}` : `rolled back to release ${restoredRelease}`;
 const decided = (verb: string) => (data: EventData) =>
   `${scopeOf(data)}: ${data.decision?.by} ${verb} change ${data.id} by ${data.author}${noteOf(data.comment)}`;
 
@@ -107,7 +110,7 @@ const SENTENCES: Readonly<Record<EventType, (data: EventData) => string>> = {
     `${scopeOf(data)}: ${data.author} published release ${data.release}${noteOf(data.comment)}`,
   'config.rolled_back': (data) =>
     data.reason === undefined
-      ? `${scopeOf(data)}: ${data.author} rolled back to release ${data.restoredRelease}${noteOf(data.comment)}`
+      ? `${scopeOf(data)}: ${data.author} ${undoneIn(data)}${noteOf(data.comment)}`
       : `${scopeOf(data)}: release ${data.release} was withdrawn, and ${data.restoredRelease} is in force${noteOf(data.reason)}`,
   'config.suspected': (data) => `${scopeOf(data)}: release ${data.release} may be bad${noteOf(data.reason)}`,
   'approval.requested': (data) =>

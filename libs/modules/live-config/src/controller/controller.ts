@@ -15,6 +15,7 @@ import { StageSurvey } from '../rollout/requests/survey.js';
 import { StageJudge } from '../rollout/stage-judge.js';
 import { levelOf } from '../rollout/trials.js';
 import type { ConfigStore } from '../store/config-store.js';
+import { ReleaseWriter } from '../store/publishing/release-writer.js';
 import { Rollouts } from '../store/publishing/rollouts.js';
 import { Subscribers } from '../store/subscribers/subscribers.js';
 import type { KeyRing } from '../values/encryption/key-ring.js';
@@ -55,7 +56,7 @@ export interface RolloutControllerOptions {
   readonly findSetAside?: SetAsideFinder | undefined;
   /** The znode below which configuration is stored. Default: `/corral/config`. */
   readonly root?: string;
-  /** With these keys, secrets in a rejection are masked before it becomes the reason of a rollback. */
+  /** With these keys, secrets in a rejection are masked before it becomes the reason of a rollback, and the watch can tell the keys of an encrypted document apart. */
   readonly keys?: KeyRing | undefined;
   /** The interval between two rounds of the controller. Default: 1 s. */
   readonly intervalMs?: number;
@@ -110,6 +111,8 @@ export class RolloutController {
     this.#watcher = new ReleaseWatcher({
       ...this.#audience,
       store,
+      keys: options.keys,
+      writer: new ReleaseWriter(client, this.#reader, this.#clock),
       rollouts: this.#rollouts,
       subscribers: this.#subscribers,
       clock: this.#clock,

@@ -43,6 +43,7 @@ export interface Draft {
   readonly contents: readonly EncodedContent[];
   readonly rollbackOf?: number;
   readonly revertOf?: number | undefined;
+  readonly alsoReverts?: readonly number[] | undefined;
   /** What must be remembered of the source that the draft comes from. */
   readonly supply?: NewSupply;
   /** What the author should know. It is not stored. */

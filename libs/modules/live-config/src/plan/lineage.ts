@@ -1,5 +1,5 @@
 /** Says which past changes are still in effect. A rollback or a revert can itself be undone, and then what it had undone counts again. */
-import type { ReleaseRecord } from '../records/record.js';
+import { type ReleaseRecord, revertedBy } from '../records/record.js';
 import type { RolloutOutcome } from '../records/rollout-state.js';
 
 export interface PastRelease {
@@ -14,15 +14,15 @@ export interface PastRelease {
   readonly oldestUndone: number;
 }
 
-const takesBack = ({ release, revertOf, rollbackOf = Infinity }: ReleaseRecord, earlier: number): boolean =>
-  revertOf === earlier || (rollbackOf < earlier && earlier < release);
+const takesBack = (record: ReleaseRecord, earlier: number): boolean =>
+  revertedBy(record).includes(earlier) || ((record.rollbackOf ?? Infinity) < earlier && earlier < record.release);
 
 /** `records` are newest first. */
 export async function* traceLineage(
   records: AsyncIterable<ReleaseRecord>,
   lastRollout: RolloutOutcome | undefined,
 ): AsyncGenerator<PastRelease> {
-  const revertedBy = new Map<number, number>();
+  const reverts = new Map<number, number>();
   /** The rollbacks and reverts that are undone themselves, so that what they had undone is back in effect. */
   const lifted: PastRelease[] = [];
   let rollback: ReleaseRecord | undefined;
@@ -32,14 +32,15 @@ export async function* traceLineage(
     const { release, revertOf, rollbackOf } = record;
     const ending = [lastRollout, next?.unfinishedBefore].find((each) => each?.release === release)?.outcome;
     // A rollback to a release whose rollout had failed puts it in force after all.
-    const isUnfinished = (ending ?? 'completed') !== 'completed' && release !== rollback?.rollbackOf;
+    const wasNeverInForce = record.isTest === true || (ending ?? 'completed') !== 'completed';
+    const isUnfinished = wasNeverInForce && release !== rollback?.rollbackOf;
     const isDisplaced =
       isUnfinished && ending === 'aborted' && next?.emergency === true && next.rollbackOf === undefined;
     const rolledBackBy = rollback !== undefined && release > rollback.rollbackOf! ? rollback.release : undefined;
-    const undoneBy = isUnfinished ? release : (rolledBackBy ?? revertedBy.get(release));
+    const undoneBy = isUnfinished ? release : (rolledBackBy ?? reverts.get(release));
     if (undoneBy === undefined && rollbackOf !== undefined) rollback = record;
-    if (undoneBy === undefined && revertOf !== undefined) revertedBy.set(revertOf, release);
-    oldestUndone = Math.min(oldestUndone, revertOf ?? Infinity, rollbackOf ?? Infinity);
+    if (undoneBy === undefined) for (const each of revertedBy(record)) reverts.set(each, release);
+    oldestUndone = Math.min(oldestUndone, ...revertedBy(record), rollbackOf ?? Infinity);
     const lifting = lifted.find(({ record: undo }) => undoneBy !== undefined && takesBack(undo, undoneBy));
     const undoneSince = undoneBy && (isUnfinished ? undoneBy : Math.max(undoneBy, lifting?.undoneBy ?? 0));
     const past = { record, undoneBy, undoneSince, isDisplaced, oldestUndone };

@@ -49,16 +49,40 @@ export async function readChange(record: ReleaseRecord, context: SecretsContext)
   return versions && keysOfChange(keysIn(versions.before), keysIn(versions.after));
 }
 
-/** Returns the changes of documents that undo the keys of a release. @throws NotFoundError | InvalidInputError */
-export async function resolveRevert(release: number, state: State): Promise<DocumentChange[]> {
-  const { base, scope } = state;
-  const record = await state.lookUp.record(release);
-  if (record === undefined) throw new NotFoundError(`release ${release} of ${describeScope(scope)}`);
-  const { after, before } = (await readVersions(record, state)) ?? {};
-  if (before === undefined || after === undefined)
-    throw new NotFoundError(`intact release ${record.parent} of ${describeScope(scope)}, with the values to restore,`);
-  const present = await readSides(base, [...before.keys()], state);
-  const { conflicts, documents } = revertKeys(keysOfChange(keysIn(before), keysIn(after)), keysIn(present));
+/** Reads several releases as one change. Each key has its value from before the first release that touches it, and from after the last. */
+async function readAsOneChange(
+  releases: readonly number[],
+  state: State,
+): Promise<{ readonly before: Sides; readonly after: Sides; readonly change: KeyChange[] }> {
+  const { scope } = state;
+  const before = new Map<string, Side>();
+  const after = new Map<string, Side>();
+  const byKey = new Map<string, KeyChange>();
+  for (const release of releases) {
+    const record = await state.lookUp.record(release);
+    if (record === undefined) throw new NotFoundError(`release ${release} of ${describeScope(scope)}`);
+    const versions = await readVersions(record, state);
+    if (versions === undefined)
+      throw new NotFoundError(
+        `intact release ${record.parent} of ${describeScope(scope)}, with the values to restore,`,
+      );
+    for (const [id, side] of versions.before) if (!before.has(id)) before.set(id, side);
+    for (const [id, side] of versions.after) after.set(id, side);
+    for (const key of keysOfChange(keysIn(versions.before), keysIn(versions.after))) {
+      const place = `${key.document} ${key.name}`;
+      byKey.set(place, { ...key, before: (byKey.get(place) ?? key).before });
+    }
+  }
+  return { before, after, change: [...byKey.values()] };
+}
+
+/** Returns the changes of documents that undo the keys of some releases, which are oldest first. @throws NotFoundError | InvalidInputError */
+export async function resolveRevert(releases: number | readonly number[], state: State): Promise<DocumentChange[]> {
+  const all = [releases].flat();
+  const release = all.at(-1)!;
+  const { after, before, change } = await readAsOneChange(all, state);
+  const present = await readSides(state.base, [...before.keys()], state);
+  const { conflicts, documents } = revertKeys(change, keysIn(present));
   const mixed = [...documents].filter(([, keys]) => keys.has(WHOLE_DOCUMENT) && keys.size > 1);
   const changedSince = [...conflicts, ...mixed.map(([document]) => ({ document, name: WHOLE_DOCUMENT }))];
   if (changedSince.length > 0)

@@ -45,6 +45,10 @@ export interface ReleaseRecord extends ReleaseOrigin {
   readonly rollbackOf?: number | undefined;
   /** The release whose keys this one takes back. */
   readonly revertOf?: number | undefined;
+  /** The earlier releases whose keys it takes back too, because the watch has treated them as one change with that. */
+  readonly alsoReverts?: readonly number[] | undefined;
+  /** The watch has made this release for one of its experiments. It is never in force, and counts as a rollout that was not completed. */
+  readonly isTest?: true;
   /** Released in stages: whether all subscribers got to see it is written in the current release alone. */
   readonly isGradual?: true;
   /** The release that was in force until a removal, if this is the first one after it. `parent` is 0 then. Absent up to 0.1.0. */
@@ -65,6 +69,10 @@ export interface ReleaseRecord extends ReleaseOrigin {
 }
 
 export type { ReleaseRef };
+
+/** Returns the releases whose keys a release takes back. */
+export const revertedBy = ({ alsoReverts = [], revertOf }: ReleaseRecord): number[] =>
+  revertOf === undefined ? [] : [...alsoReverts, revertOf];
 
 /** The record of a scope that was never released. */
 export const EMPTY_RECORD: ReleaseRecord = {

@@ -2,7 +2,7 @@
 import type { ReleaseNumbers } from '../records/acknowledgement.js';
 import type { CountQuestion } from '../records/counts.js';
 import type { CurrentRelease } from '../records/current-release.js';
-import { earlierReleaseFor } from '../records/release-watch.js';
+import { earlierReleaseFor, type ReleaseWatch } from '../records/release-watch.js';
 import type { InstanceIdentity } from '../records/rollout-spec.js';
 import { type RolloutState, stageOf } from '../records/rollout-state.js';
 import { seesCandidate } from '../records/select.js';
@@ -44,7 +44,7 @@ export function countQuestionsOf(
     const { rollout, watch } = current[level] ?? {};
     const survey = rollout ? rollout.state.requests : watch?.survey;
     if (survey?.asked.includes(instance.instanceId) !== true) return [];
-    const key = rollout ? trialKey({ level, state: rollout.state }) : watchKey(level, watch!.release);
+    const key = rollout ? trialKey({ level, state: rollout.state }) : watchKey(level, watch!);
     const yieldsJobs = rollout
       ? !seesCandidate(rollout.state, instance)
       : watch!.goingBack !== undefined && earlierReleaseFor(watch, instance) === undefined;
@@ -61,8 +61,12 @@ export const releaseAt = (level: Level, numbers: ReleaseNumbers): number =>
 /** Names a rollout. */
 export const trialKey = ({ level, state }: Trial): string => `${level}:${state.release}`;
 
-/** Names the watch of a completed release. */
-export const watchKey = (level: Level, release: number): string => `${level}:${release}:watch`;
+/** Names the watch of a completed release. The last part tells a process which of its counts to keep as its past. */
+const watchKey = (level: Level, { release, survey }: ReleaseWatch): string =>
+  `${level}:${release}:watch${survey?.countsFrom === undefined ? '' : `:${survey.countsFrom}`}`;
+
+/** Whether a key names a watch of this level. The counts are those of the release that a process runs, whichever one the key names. */
+export const isWatchKey = (level: Level, key: string): boolean => key.startsWith(`${level}:`) && key.includes(':watch');
 
 /** Names one stage of a rollout. */
 export const soakKey = (trial: Trial): string => `${trialKey(trial)}:${trial.state.stage}`;

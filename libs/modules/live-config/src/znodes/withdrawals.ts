@@ -1,5 +1,6 @@
+import { CONTROLLER } from '../plan/supplies.js';
 import type { CurrentRelease } from '../records/current-release.js';
-import type { ReleaseRecord } from '../records/record.js';
+import { type ReleaseRecord, revertedBy } from '../records/record.js';
 import type { Scope } from '../values/names.js';
 import type { ScopeReader } from './scope-reader.js';
 
@@ -26,16 +27,20 @@ export function withdrawalsOf(records: readonly ReleaseRecord[], current: Curren
     if (undoing !== undefined)
       reasons.set(release, { reason: `rolled back by release ${undoing.release}`, isUndone: true });
     if (rollbackOf !== undefined) rollbacks.push(record);
+    // A revert by a person is an ordinary change, but the watch reverts only what it has proven to be bad.
+    for (const each of undoing === undefined && record.author === CONTROLLER ? revertedBy(record) : [])
+      reasons.set(each, { reason: `reverted by release ${release}`, isUndone: true });
   });
   return reasons;
 }
 
 /** A rollout counts as completed only with evidence: an emergency rollback trusts the answer. */
 function whyUnfinished(
-  { isGradual, parent, release }: ReleaseRecord,
+  { isGradual, isTest, parent, release }: ReleaseRecord,
   next: ReleaseRecord | undefined,
   { lastRollout, removal, stable }: CurrentRelease,
 ): string | undefined {
+  if (isTest === true) return 'it was made only for a test';
   const ended = [lastRollout, next?.unfinishedBefore].find((each) => each?.release === release);
   if (ended !== undefined) {
     const { outcome, reason } = ended;

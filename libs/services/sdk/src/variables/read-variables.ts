@@ -1,6 +1,6 @@
 import { logWarnings } from '@corral/client/internal';
 import type { ConfigSnapshot, Scope, ScopeStatus } from '@corral/live-config';
-import { basesOf, earlierReleaseFor, isSame, PROGRAM, type ReleaseNumbers } from '@corral/live-config/internal';
+import { baselineOf, earlierReleaseFor, isSame, PROGRAM, type ReleaseNumbers } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
 import { defaultProcessName } from '@corral/recipes/internal';
 import { warnIfStale } from '../config/warn-if-stale.js';
@@ -87,7 +87,7 @@ async function watchesOfVariables({ api, config }: OwnConnection): Promise<Watch
   for (const [i, status] of statuses.entries()) {
     const watch = status?.watch;
     if (watch?.status !== 'watching') continue;
-    const releases = { ...scopes[i]!, from: basesOf(watch).at(-1)!, to: watch.release };
+    const releases = { ...scopes[i]!, from: baselineOf(watch), to: watch.release };
     const diff = await api.config.diff(releases, { signal }).catch(() => undefined);
     const changes = diff?.documents.flatMap(({ values }) => values) ?? [];
     if (

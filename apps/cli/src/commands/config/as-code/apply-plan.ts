@@ -16,6 +16,8 @@ export interface Applied {
   readonly strategySkipped?: string | undefined;
   readonly approval?: string;
   readonly error?: string;
+  /** Set if the release has failed only because its suspicion still stands. */
+  readonly isSuspected?: boolean | undefined;
 }
 
 export interface ApplyOptions extends Waiting, Pick<StoreOptions, 'chosenContext'> {
@@ -61,10 +63,10 @@ export async function applyPlan(
       // A rollout must finish before the next step, because that step is validated against what all subscribers have.
       const mustWait = outcome === 'rolling-out' && step !== steps.at(-1);
       if (release === undefined || (wait === undefined && !mustWait)) continue;
-      const { error } = await awaitRelease(store, name, release, options);
+      const { error, isSuspected } = await awaitRelease(store, name, release, options);
       results.set(scope, {
         ...results.get(scope)!,
-        ...(error === undefined ? { outcome: 'released' } : { outcome: 'failed', error }),
+        ...(error === undefined ? { outcome: 'released' } : { outcome: 'failed', error, isSuspected }),
       });
     }
     // The next step was validated against this one, so it must wait until this one is in force.
@@ -126,8 +128,8 @@ async function awaitUnchanged(
       if (pending !== undefined) await options.say(pending);
       continue;
     }
-    const { error } = await awaitRelease(store, scope, release, options);
-    if (error !== undefined) failures.push({ scope, outcome: 'failed', release, error });
+    const { error, isSuspected } = await awaitRelease(store, scope, release, options);
+    if (error !== undefined) failures.push({ scope, outcome: 'failed', release, error, isSuspected });
   }
   return failures;
 }

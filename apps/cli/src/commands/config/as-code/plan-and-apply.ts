@@ -24,7 +24,10 @@ import { checkedPlan } from './checked-plan.js';
 import { type CheckedPlan, planLines } from './plan-lines.js';
 import { readFolder } from './read-folder.js';
 
-export const APPLY_EXIT_CODES = { [ExitCode.awaitsApproval]: 'changes await approval' };
+export const APPLY_EXIT_CODES = {
+  [ExitCode.awaitsApproval]: 'changes await approval',
+  [ExitCode.isSuspected]: 'a release stays, but what got worse during its watch still is',
+};
 
 const ofFolder = (parent: Command, name: string, summary: string) =>
   merging(
@@ -148,6 +151,9 @@ export async function showResults(
   await show(options, { plan, results }, () =>
     skipped.length === 0 ? [] : [`left for the next run: ${skipped.join(', ')}`],
   );
+  const failures = results.filter(({ outcome }) => outcome === 'failed');
+  if (failures.length > 0 && failures.every(({ isSuspected }) => isSuspected === true))
+    throw new Exit(ExitCode.isSuspected);
   if (having('failed').length > 0) throw new CommandFailedError(`failed to apply ${having('failed').join(', ')}`);
   if (having('held').length > 0)
     throw new CommandFailedError(`held back ${having('held').join(', ')}; the plan says why`);

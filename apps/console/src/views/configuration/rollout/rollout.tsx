@@ -244,23 +244,25 @@ interface WatchNoticeProps {
 export function WatchNotice({ scope, watch }: WatchNoticeProps): React.JSX.Element | null {
   const [may, nowMs] = [useMay(), useNowMs()];
   const { base, endsAtMs, goingBack, reason, release, restores, result, rollbackError, status, suspectedAtMs } = watch;
+  const { isStanding, suspectedRelease = release } = watch;
   if (status === 'passed' || endsAtMs === undefined) return null;
   if (reason === undefined) {
     return (
       <Text size="sm" c="dimmed">
         Release {release} is watched for another {describeDuration(Math.max(0, endsAtMs - nowMs))}. If replicas crash,
-        or routes, jobs or calls get worse, one replica goes back, and the others follow if that helps.
+        or routes, jobs or calls get worse, one replica runs without the change, and the others follow if that helps.
       </Text>
     );
   }
   return (
-    <Alert color="red" title={`Release ${release} may be bad`}>
+    <Alert color="red" title={`Release ${suspectedRelease} may be bad`}>
       <Stack gap="xs" align="flex-start">
         <Text size="sm" style={{ overflowWrap: 'anywhere' }}>
           After the release, {reason} (<Ago atMs={suspectedAtMs ?? endsAtMs} />
           ).{result !== undefined && ` As a test, ${result}.`}
           {goingBack !== undefined &&
             ` Release ${goingBack.release} is being tried on ${goingBack.replicas.join(', ') || 'new processes'}.`}
+          {isStanding === true && ' The symptom goes on.'}
           {rollbackError !== undefined && ` The automatic rollback failed with ${rollbackError}.`}
         </Text>
         {may('writer', subjectOf(scope)) && (

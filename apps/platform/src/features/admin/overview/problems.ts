@@ -1,6 +1,7 @@
 import { namesBelow } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
 import { ConfigStore } from '@corral/live-config';
+import { watchInWords } from '@corral/live-config/internal';
 import { COLLISION_REMEDIES, listJobs } from '@corral/recipes/internal';
 import { type NameCollision, readNameCollisions } from '@corral/serving';
 import { inBatches } from '@corral/timing';
@@ -19,7 +20,7 @@ type Finding = Pick<ProblemView, 'text' | 'isCritical'> | undefined;
 
 const critical = (text: string): Finding => ({ text, isCritical: true });
 
-/** Finds failing services and jobs, rejected releases, unserved shards, names that collide, and failover groups that do not serve or could not fail over. */
+/** Finds failing services and jobs, rejected and suspected releases, unserved shards, names that collide, and failover groups that do not serve or could not fail over. */
 @Injectable()
 export class Problems {
   @Inject(FleetService) private readonly fleet!: FleetService;
@@ -50,14 +51,23 @@ export class Problems {
       const ofJobs = jobs.flatMap(({ name, problems = [] }) =>
         problems.map(({ text }): ProblemView => ({ kind: 'job', name, text, isCritical: false })),
       );
+      const ofSuspects = scopes.flatMap(({ name, status }): ProblemView[] =>
+        status?.watch?.isStanding === true
+          ? [{ kind: 'application', name, text: watchInWords(status.watch), isCritical: true }]
+          : [],
+      );
       const found = await Promise.all([
         inBatches(scopes, (scope) => examine('application', scope.name, this.#rejections(scope))),
         inBatches(failoverGroups, (group) => examine('failover-group', group, this.#failoverTrouble(group))),
         inBatches(shardGroups, (group) => examine('shard-group', group, this.#unservedShards(group))),
       ]);
-      return [...found.flat(2), ...ofServices, ...ofJobs, ...collisions.flatMap(problemsOfServices)].sort(
-        (a, b) => Number(b.isCritical) - Number(a.isCritical),
-      );
+      return [
+        ...found.flat(2),
+        ...ofSuspects,
+        ...ofServices,
+        ...ofJobs,
+        ...collisions.flatMap(problemsOfServices),
+      ].sort((a, b) => Number(b.isCritical) - Number(a.isCritical));
     },
   );
 

@@ -2,6 +2,7 @@ import type { EventSubject } from '@corral/api';
 import type { Client } from '@corral/client';
 import { IntegrityError } from '@corral/live-config';
 import {
+  CONTROLLER,
   decodeAck,
   decodeCurrentRelease,
   decodeRecordZnode,
@@ -54,7 +55,7 @@ export function releaseSource(client: Client, root: string): Source<CurrentFact>
         rollout: state && { release: state.release, stage: state.stage, stageCount: state.stages.length },
         ended: lastRollout && { ...lastRollout, reason: withoutError(lastRollout.reason) },
         ...(watch?.reason !== undefined && {
-          suspect: { release: watch.release, reason: watch.reason, result: watch.result },
+          suspect: { release: watch.suspectedRelease ?? watch.release, reason: watch.reason, result: watch.result },
         }),
       };
     },
@@ -122,9 +123,18 @@ async function published(
   if (znode === undefined) return [];
   const known = { subject: subjectOf(names), release, atMs: znode.stat.ctimeMs, zxid: znode.stat.czxid };
   try {
-    const { author, comment, emergency, rollbackOf } = decodeRecordZnode(znode.data, release, undefined, path);
-    const what = rollbackOf === undefined ? 'was published' : `rolled back to release ${rollbackOf}`;
-    const kind = rollbackOf === undefined ? 'release.published' : 'release.rolled_back';
+    const { author, comment, emergency, isTest, revertOf, rollbackOf } = decodeRecordZnode(
+      znode.data,
+      release,
+      undefined,
+      path,
+    );
+    // The events of its suspect say what a test has shown.
+    if (isTest === true) return [];
+    const isUndo = rollbackOf !== undefined || (revertOf !== undefined && author === CONTROLLER);
+    const undone = rollbackOf === undefined ? `reverted release ${revertOf}` : `rolled back to release ${rollbackOf}`;
+    const what = isUndo ? undone : 'was published';
+    const kind = isUndo ? 'release.rolled_back' : 'release.published';
     const mark = emergency === true ? 'EMERGENCY: ' : '';
     return [{ kind, ...known, author, text: `${mark}Release ${release} ${what}${comment && `: ${comment}`}` }];
   } catch (error) {

@@ -34,26 +34,59 @@ export interface Reading {
   readonly ageMs?: number | undefined;
 }
 
-export class Readings {
-  #known = new Map<string, { readonly askedAtMs: number; readonly answer?: CountAnswer | undefined }>();
+interface Asked {
+  readonly askedAtMs: number;
+  readonly answer?: CountAnswer | undefined;
+  /** Whether the process was on the same side under an earlier release. */
+  readonly hasStayed: boolean;
+}
 
-  /** Reads the subscribers that are asked under `key`, and forgets all others. */
-  take(sides: readonly (readonly Ack[])[], key: string, nowMs: number): Reading[][] {
+export class Readings {
+  /** The subscribers of the last round, by process and release. */
+  #known = new Map<string, Asked>();
+  /** When each process has joined its side, by process and side. */
+  #joinedAtMs = new Map<string, number>();
+
+  /**
+   * Reads the subscribers that are asked under a key, and forgets all others. If the sides have names, a process warms up only when it joins
+   * one. Otherwise frequent releases would keep it warming up for ever.
+   */
+  take(
+    sides: readonly (readonly Ack[])[],
+    isKey: (key: string) => boolean,
+    nowMs: number,
+    sideNames?: readonly string[],
+  ): Reading[][] {
     const earlier = this.#known;
+    const joinedAtMs = this.#joinedAtMs;
     this.#known = new Map();
-    const read = ({ defaultsRelease, details, incarnation, instanceId: name, release }: Ack): Reading => {
+    this.#joinedAtMs = new Map();
+    const read = ({ defaultsRelease, details, incarnation, instanceId: name, release }: Ack, side: number): Reading => {
       const id = [name, incarnation, release, defaultsRelease].join();
-      const { answer: last, askedAtMs } = earlier.get(id) ?? { askedAtMs: nowMs };
+      const seat = [name, incarnation, sideNames?.[side]].join();
+      const asked: Asked = earlier.get(id) ?? { askedAtMs: nowMs, hasStayed: joinedAtMs.has(seat) };
+      if (sideNames !== undefined) this.#joinedAtMs.set(seat, joinedAtMs.get(seat) ?? nowMs);
+      const { answer: last, askedAtMs, hasStayed } = asked;
       const answers: readonly CountAnswer[] = Array.isArray(details?.counts) ? details.counts : [];
-      const answer = answers.find((each) => each?.key === key && each.round !== last?.round);
-      this.#known.set(id, { askedAtMs, answer: answer ?? last });
+      const answer = answers.find(
+        (each) => typeof each?.key === 'string' && isKey(each.key) && each.round !== last?.round,
+      );
+      this.#known.set(id, { ...asked, answer: answer ?? last });
       const isDue = details?.abilities?.countsRequests === true && nowMs - askedAtMs >= FIRST_ANSWER_MS;
       if (answer === undefined) return { name, state: isDue || last !== undefined ? 'silent' : 'waiting' };
-      const [routes, { ageMs, before, past = asRoutes(before) }] = [addedBy(answer, last), answer];
+      const { ageMs, before } = answer;
+      const past = readRoutes(answer.past ?? asRoutes(before));
+      const isWarm = hasStayed && nowMs - (joinedAtMs.get(seat) ?? nowMs) >= WARM_UP_MS;
+      if (isWarm && ageMs !== undefined) {
+        const counted = (last?.ageMs ?? Infinity) <= ageMs ? last!.routes : undefined;
+        const routes = subtractRoutes(readRoutes(answer.routes), readRoutes(counted));
+        return { name, state: 'counted', routes, past, ageMs };
+      }
+      const routes = addedBy(answer, last);
       const state = ageMs === undefined || (last?.ageMs ?? 0) >= WARM_UP_MS ? 'counted' : 'warmed';
-      return { name, state: routes ? state : 'waiting', routes, past: readRoutes(past), ageMs };
+      return { name, state: routes ? state : 'waiting', routes, past, ageMs };
     };
-    return sides.map((side) => side.map(read));
+    return sides.map((members, side) => members.map((one) => read(one, side)));
   }
 }
 

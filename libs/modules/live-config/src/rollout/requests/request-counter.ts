@@ -41,6 +41,10 @@ export class RequestCounter {
   #hasReturned = false;
   #releaseSinceMs: number;
   #before = NONE;
+  /** The releases on which `#before` was counted. */
+  #beforeOn = this.#chosen;
+  /** The past that the watch of each level was told first. It stays, however many unproven releases follow. */
+  readonly #watchPasts = new Map<string, { readonly baseline: number; readonly past: RouteHistograms }>();
   #questions: readonly CountQuestion[] = [];
   #answers: readonly CountAnswer[] = [];
 
@@ -98,7 +102,10 @@ export class RequestCounter {
   releaseChanged(): void {
     // The counts of a bad release would excuse the next one. A release that is replaced within its warm-up may be bad, and not yet judged.
     const isBrief = this.#before.size > 0 && this.#clock.nowMs() - this.#releaseSinceMs < WARM_UP_MS;
-    if (!this.#isWithdrawn && !isBrief) this.#before = this.#present;
+    if (!this.#isWithdrawn && !isBrief) {
+      this.#before = this.#present;
+      this.#beforeOn = this.#running;
+    }
     [this.#hasReturned, this.#isWithdrawn, this.#running] = [this.#isReturning, false, this.#chosen];
     // The names stay, so that the same ones are counted apart before and after the release.
     for (const counts of this.#totals.values()) counts.fill(0);
@@ -125,9 +132,20 @@ export class RequestCounter {
 
   /** `key` begins with the level and the number of the release in question. The past of a process that does not run it is its present. */
   #pastFor(key: string): RouteHistograms {
-    const [level, release] = key.split(':');
-    const isOnRelease = this.#running[level === 'own' ? 'release' : 'defaultsRelease'] === Number(release);
-    return isOnRelease ? this.#before : this.#present;
+    const [level, release, , baseline] = key.split(':');
+    const field = level === 'own' ? 'release' : 'defaultsRelease';
+    if (baseline !== undefined) return this.#pastUpTo(Number(baseline), field);
+    return this.#running[field] === Number(release) ? this.#before : this.#present;
+  }
+
+  /** Returns the counts from the baseline of a watch or from before it, and none if the process has only those of unproven releases. */
+  #pastUpTo(baseline: number, field: keyof ReleaseNumbers): RouteHistograms {
+    const kept = this.#watchPasts.get(field);
+    if (kept?.baseline === baseline) return kept.past;
+    const earlier = this.#beforeOn[field] <= baseline ? this.#before : NONE;
+    const past = this.#running[field] <= baseline ? this.#present : earlier;
+    this.#watchPasts.set(field, { baseline, past });
+    return past;
   }
 }
 

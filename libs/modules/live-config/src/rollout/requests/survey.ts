@@ -91,7 +91,7 @@ export class StageSurvey {
       if (takesOver && known.unseen !== undefined) this.#takenOverUnseen.add(group.key);
       const history = this.#histories.get(group.key) ?? new RouteHistory();
       this.#histories.set(group.key, history);
-      const [canaries = [], others = []] = history.readings.take([own, peers], trialKey(trial), nowMs);
+      const [canaries = [], others = []] = history.readings.take([own, peers], (key) => key === trialKey(trial), nowMs);
       const period = history.add(periodMs, canaries, others);
       const running = selectedOf(state, group).filter((one) => isRunning(trial, one));
       if (running.length === 0) return known;

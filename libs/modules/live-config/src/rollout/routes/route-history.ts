@@ -33,6 +33,7 @@ export class RouteHistory {
   /** The first past under each name is kept, because a process that restarts loses its own, and a later release replaces it. */
   readonly #pasts = new Map<string, RouteHistograms>();
   readonly #canaries = new Set<string>();
+  #renewedPast: RouteHistograms | undefined;
 
   get whole(): Span {
     return mergeSpans(this.#periods);
@@ -55,7 +56,13 @@ export class RouteHistory {
     this.#periods = [];
   }
 
+  /** Makes the older half of the periods the past. Under releases that never pause, the first past would otherwise grow out of date. */
+  renewPast(): void {
+    this.#renewedPast = mergeSpans(this.#periods.slice(0, this.#periods.length / 2)).canaries;
+  }
+
   past(): Past {
+    if (this.#renewedPast?.has(ALL_REQUESTS) === true) return { own: this.#renewedPast, others: new Map() };
     const pastOf = (isCanary: boolean): RouteHistograms =>
       mergeRoutes([...this.#pasts].flatMap(([name, past]) => (this.#canaries.has(name) === isCanary ? [past] : [])));
     const [own, others] = [pastOf(true), pastOf(false)];

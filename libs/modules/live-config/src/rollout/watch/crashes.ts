@@ -7,16 +7,17 @@ import type { Ack } from '../../records/ack.js';
 import { NO_RELEASE, type ReleaseNumbers } from '../../records/acknowledgement.js';
 import type { Ending } from '../../records/ending.js';
 import { PROGRAM } from '../../records/release-watch.js';
-import { type Group, isRegistered } from '../groups.js';
+import { type Duty, type Group, isRegistered } from '../groups.js';
 import type { Reading } from '../requests/readings.js';
 import { FAILURE_MS } from '../requests/verdict.js';
 import { listed } from '../rollout-evidence.js';
-import type { Suspicion } from './experiment.js';
+import type { CrashSuspicion } from './suspicion.js';
 
 /** In a large fleet some process always ends, so at least this share of an application must crash. */
 const CRASHED_SHARE_MIN = 0.05;
 /** The earlier release must keep a replica alive for three times as long as the release did, within these bounds. */
-const [SURVIVAL_MS_MIN, SURVIVAL_MS_MAX] = [30_000, 180_000];
+const SURVIVAL_MS_MIN = 30_000;
+const SURVIVAL_MS_MAX = 180_000;
 
 /** The abrupt endings that a watch knows. */
 interface Crashes {
@@ -43,8 +44,7 @@ export class ReplicaRoll {
   readonly #founders = new Set<string>();
   /** When each process took its release, by the wall clock. */
   readonly #sinceMs = new Map<string, number>();
-  /** The processes that have outlived their warm-up, or the arrival of a release that needs a restart. */
-  readonly #settled = new Set<string>();
+  readonly #registered = new Set<string>();
   /** What each process has last reported. */
   readonly #reported = new Map<string, ReleaseNumbers & Pick<Ack, 'restartPending'>>();
   /** The programs of each application's replicas. */
@@ -62,7 +62,7 @@ export class ReplicaRoll {
     for (const { application, duty, one } of members) {
       const { defaultsRelease, release, restartPending } = one;
       this.#reported.set(keyOf(one), { release, defaultsRelease, restartPending });
-      if (restartPending === true) this.#settled.add(keyOf(one));
+      if (isRegistered(duty)) this.#registered.add(keyOf(one));
       if (duty.duty === 'withheld') this.#replicas.delete(keyOf(one));
       else if (isRegistered(duty) || (!this.#hasBegun && duty.isAssumed === true))
         this.#enrol(application, one, one.labels[PROGRAM]);
@@ -79,12 +79,11 @@ export class ReplicaRoll {
     return this.#reported.get(keyOf(one)) ?? NO_RELEASE;
   }
 
-  noteReading(one: Process, { ageMs, state }: Reading, wallClockMs: number): void {
+  noteReading(one: Process, { ageMs }: Reading, wallClockMs: number): void {
     if (ageMs !== undefined) this.#sinceMs.set(keyOf(one), wallClockMs - ageMs);
-    if (state === 'counted') this.#settled.add(keyOf(one));
   }
 
-  judge({ all, open, usual }: Crashes, groups: readonly Group[]): Suspicion[] {
+  judge({ all, open, usual }: Crashes, groups: readonly Group[]): CrashSuspicion[] {
     return [...new Set(open.map(({ application }) => application))].flatMap((name) => {
       const isOwn = ({ application }: Group | Ending): boolean => application === name;
       const own = { all: all.filter(isOwn), open: open.filter(isOwn), usual: usual.filter(isOwn) };
@@ -92,51 +91,78 @@ export class ReplicaRoll {
     });
   }
 
-  #judge(group: string, { all: endings, open, usual }: Crashes, groups: Group[]): Suspicion | undefined {
+  #judge(application: string, { all, open, usual }: Crashes, groups: Group[]): CrashSuspicion | undefined {
     const members = groups.flatMap((each) => [...each.members]);
-    const serving = new Set(members.flatMap(([one, { duty }]) => (duty === 'serving' ? one.instanceId : [])));
-    // A deployment may stop a replica that does not close its subscription, so each new name excuses one of the first replicas.
-    const succeeded = endings
-      .filter((one) => one.ending === 'lost' && this.#founders.has(keyOf(one)) && !serving.has(one.instanceId))
-      .slice(0, [...serving].filter((name) => !this.#founders.has(name)).length);
-    // Where no program is named, a process counts as a successor once a replica has crashed.
-    const isShort = endings.some((one) => this.#replicas.has(keyOf(one)) && !succeeded.includes(one));
-    const programs = this.#programs.get(group);
-    const isReplica = (one: Ending): boolean =>
-      this.#replicas.has(keyOf(one)) || (programs && one.program !== undefined ? programs.has(one.program) : isShort);
-    const crashed = open.filter((one) => !succeeded.includes(one) && isReplica(one));
-    if (crashed.length <= 2 * usual.length || crashed.length < CRASHED_SHARE_MIN * members.length) return undefined;
+    const crashed = this.#findCrashedReplicas(application, { all, open }, members);
+    const isUsual = crashed.length <= 2 * usual.length || crashed.length < CRASHED_SHARE_MIN * members.length;
+    if (isUsual) return undefined;
 
-    const lifeMsOf = (one: Ending): number => (one.endedAtMs ?? NaN) - (this.#sinceMs.get(keyOf(one)) ?? NaN);
-    const spreadOf = (values: readonly number[]): number => Math.max(...values) - Math.min(...values);
-    const spanMsOf = (some: readonly Ending[]): number => spreadOf(some.map(({ endedAtMs = NaN }) => endedAtMs));
-    const [livesMs, apartMs] = [crashed.map(lifeMsOf), spanMsOf(crashed)];
-    const successors = crashed.filter((one) => !this.#founders.has(keyOf(one)));
-    const isLeak =
-      crashed.length > members.length / 2 && apartMs >= SURVIVAL_MS_MIN && spreadOf(livesMs) <= apartMs / 3;
+    const successors = crashed.filter((one) => !this.#isFounder(one));
     // A replica that waited for a restart has never run the release.
-    const isAtStart = !endings.some(
-      (one) => this.#founders.has(keyOf(one)) && this.#reported.get(keyOf(one))?.restartPending !== true,
+    const isAtStart = !all.some(
+      (one) => this.#isFounder(one) && this.#reported.get(keyOf(one))?.restartPending !== true,
     );
-    // No running process can confirm failed starts, so those must outlast a dependency that is starting too.
-    const isLoop = successors.length > 1 && (!isAtStart || spanMsOf(successors) >= FAILURE_MS);
-    const isLikely = isLoop || (successors.length === 0 && isLeak);
-    const lifeMs = successors.length === 0 ? 0 : Math.min(...successors.map((one) => lifeMsOf(one) || 0));
+    const isLikely = successors.length > 0 ? isLoop(successors, isAtStart) : this.#isLeak(crashed, members.length);
+    const lifeMs = successors.length === 0 ? 0 : Math.min(...successors.map((one) => this.#lifeMsOf(one) || 0));
     const names = [...new Set(crashed.map(({ instanceId }) => instanceId))];
+    const programs = this.#programs.get(application);
+    const founders = members.flatMap(([one]) => (this.#isFounder(one) ? one.instanceId : []));
     return {
-      group,
+      kind: 'crash',
+      application,
       crashed: names,
       programs: programs && [...programs],
-      text: `${listed(names)} of ${group} ended abruptly, as in a crash or a stop that does not close Corral`,
+      text: `${listed(names)} of ${application} ended abruptly, as in a crash or a stop that does not close Corral`,
       survivalMs: isLikely ? Math.min(SURVIVAL_MS_MAX, Math.max(SURVIVAL_MS_MIN, 3 * lifeMs)) : undefined,
-      bystanders: isAtStart
-        ? new Set(members.flatMap(([one]) => (this.#founders.has(keyOf(one)) ? one.instanceId : [])))
-        : undefined,
+      bystanders: isAtStart ? new Set(founders) : undefined,
       isRepeatable: successors.length > 0 && !isAtStart,
-      isTotal:
-        members.length === 0 &&
-        crashed.length - successors.length > 1 &&
-        !crashed.some((one) => this.#settled.has(keyOf(one))),
+      hadCallers: crashed.some((one) => this.#registered.has(keyOf(one))),
     };
   }
+
+  /** Leaves out the scripts, and the replicas that a deployment has stopped. */
+  #findCrashedReplicas(
+    application: string,
+    { all, open }: Omit<Crashes, 'usual'>,
+    members: readonly (readonly [Ack, Duty])[],
+  ): Ending[] {
+    const serving = new Set(members.flatMap(([one, { duty }]) => (duty === 'serving' ? one.instanceId : [])));
+    // A deployment may stop a replica that does not close its subscription, so each new name excuses one of the first replicas.
+    const newNames = [...serving].filter((name) => !this.#founders.has(name));
+    const succeeded = all
+      .filter((one) => one.ending === 'lost' && this.#isFounder(one) && !serving.has(one.instanceId))
+      .slice(0, newNames.length);
+    const hasLostReplica = all.some((one) => this.#replicas.has(keyOf(one)) && !succeeded.includes(one));
+    const programs = this.#programs.get(application);
+    const isReplica = (one: Ending): boolean => {
+      if (this.#replicas.has(keyOf(one))) return true;
+      if (programs !== undefined && one.program !== undefined) return programs.has(one.program);
+      // Where no program is named, a process counts as a successor once a replica has crashed.
+      return hasLostReplica;
+    };
+    return open.filter((one) => !succeeded.includes(one) && isReplica(one));
+  }
+
+  /** Most replicas have ended at different times, but after equally long lives on the release. */
+  #isLeak(crashed: readonly Ending[], memberCount: number): boolean {
+    const apartMs = spanMsOf(crashed);
+    const haveEqualLives = spreadOf(crashed.map((one) => this.#lifeMsOf(one))) <= apartMs / 3;
+    return crashed.length > memberCount / 2 && apartMs >= SURVIVAL_MS_MIN && haveEqualLives;
+  }
+
+  #isFounder(one: Process): boolean {
+    return this.#founders.has(keyOf(one));
+  }
+
+  /** The result is `NaN` if the process has never said when it took its release. */
+  #lifeMsOf(one: Ending): number {
+    return (one.endedAtMs ?? NaN) - (this.#sinceMs.get(keyOf(one)) ?? NaN);
+  }
 }
+
+const spreadOf = (values: readonly number[]): number => Math.max(...values) - Math.min(...values);
+const spanMsOf = (endings: readonly Ending[]): number => spreadOf(endings.map(({ endedAtMs = NaN }) => endedAtMs));
+
+/** Several restarted processes have crashed too. No running process can confirm failed starts, so those must outlast a dependency that is starting. */
+const isLoop = (successors: readonly Ending[], isAtStart: boolean): boolean =>
+  successors.length > 1 && (!isAtStart || spanMsOf(successors) >= FAILURE_MS);

@@ -2,10 +2,11 @@ import type { HostClock } from '@corral/timing';
 import type { Ack } from '../../records/ack.js';
 import type { Ending } from '../../records/ending.js';
 import type { ReleaseRef } from '../../records/record.js';
-import { basesOf, earlierReleaseFor, PROGRAM, type ReleaseWatch, startWatch } from '../../records/release-watch.js';
+import { baselineOf, earlierReleaseFor, PROGRAM, type ReleaseWatch, startWatch } from '../../records/release-watch.js';
 import type { Duty } from '../groups.js';
 import { RequestCounter } from '../requests/request-counter.js';
 import { countQuestionsOf } from '../trials.js';
+import type { WatchedRelease } from './changes.js';
 import { WatchJudge } from './watch-judge.js';
 
 /** A dead process stays listed for this long, unless another takes its name. */
@@ -31,10 +32,18 @@ export class SimulatedFleet {
   replicas: SimulatedReplica[] = [];
   readonly endings: Ending[] = [];
   watch: ReleaseWatch | undefined;
+  isControllerDown = false;
+  wallClockOffsetMs = 0;
   judge = new WatchJudge('own');
   /** For how many seconds replicas have run an earlier release than the one in force. */
   secondsBack = 0;
+  /** The most replicas that have lacked the keys of each release at the same time. */
+  readonly mostWithout = new Map<number, number>();
   #stable = 1;
+  #lastRelease = 1;
+  readonly #releases: WatchedRelease[] = [];
+  /** For each release, those whose keys it has. */
+  readonly #keysOf = new Map<number, readonly number[]>([[1, []]]);
   #startCount = 0;
 
   constructor(replicaCount: number) {
@@ -66,20 +75,46 @@ export class SimulatedFleet {
     replica.counter.releaseChanged();
   }
 
-  release(): void {
-    this.watch = startWatch(this.#stable + 1, this.#stable, {}, this.watch);
-    this.#stable += 1;
+  /** Releases a new value of a key, which by default no other release changes. */
+  release({ isUnread = false, name = `key${this.#lastRelease}`, wasSecret = false } = {}): void {
+    const release = (this.#lastRelease += 1);
+    const parent = this.#stable;
+    const key = { document: 'main', name, before: `before ${release}`, after: `after ${release}`, wasSecret };
+    this.#releases.push({ release, parent, keys: [key], isUnread });
+    this.#keysOf.set(release, [...this.#keysOf.get(parent)!, release]);
+    this.watch = startWatch(release, parent, {}, this.watch);
+    this.#stable = release;
+  }
+
+  /** Whether a replica runs with the value that a release has set. */
+  has({ release }: SimulatedReplica, change: number): boolean {
+    return this.#keysOf.get(release)!.includes(change);
+  }
+
+  #findTestRelease(without: readonly number[]): number {
+    const wanted = this.#keysOf.get(this.#stable)!.filter((each) => !without.includes(each));
+    const [known] = [...this.#keysOf].find(([, keys]) => keys.join() === wanted.join()) ?? [];
+    if (known === undefined) this.#keysOf.set((this.#lastRelease += 1), wanted);
+    return known ?? this.#lastRelease;
   }
 
   /** Calls `serve` for each living replica in each second, releases at second 0, and returns when the watch has ended. */
-  run(serve: (replica: SimulatedReplica) => void, eachSecond = (): void => undefined): ReleaseWatch {
-    for (; this.watch === undefined || this.watch.status === 'watching'; this.second += 1) {
-      if (this.second === 0) this.release();
+  run(
+    serve: (replica: SimulatedReplica) => void,
+    eachSecond = (): void => undefined,
+    goesOn = (): boolean => false,
+  ): ReleaseWatch {
+    for (; this.watch === undefined || this.watch.status === 'watching' || goesOn(); this.second += 1) {
+      if (this.second === 0 && this.watch === undefined) this.release();
       for (const replica of this.alive) if (this.second >= 0) this.follow(replica);
       eachSecond();
       for (const replica of this.alive) serve(replica);
       for (const old of this.replicas) if (this.second >= (old.diedAtS ?? Infinity) + LISTED_S) this.#end(old, 'lost');
-      this.secondsBack += this.alive.filter(({ release }) => release < this.#stable).length;
+      this.secondsBack += this.alive.filter(({ release }) => release !== this.#stable).length;
+      for (const { release } of this.watch?.goingBack === undefined ? [] : this.#releases) {
+        const lacking = this.alive.filter((each) => !this.has(each, release));
+        this.mostWithout.set(release, Math.max(lacking.length, this.mostWithout.get(release) ?? 0));
+      }
       if (this.watch !== undefined) this.#takeRound(this.watch);
     }
     return this.watch;
@@ -95,8 +130,7 @@ export class SimulatedFleet {
 
   #takeRound(known: ReleaseWatch): void {
     const nowMs = this.second * 1000;
-    this.judge.noteRelease(this.#stable);
-    if (!this.judge.isDue(nowMs)) return;
+    if (this.isControllerDown || !this.judge.isDue(nowMs, known.release)) return;
     const members = new Map(
       this.replicas.map(
         ({ counter, duty, incarnation, labels, name: instanceId, release, restartPending }): [Ack, Duty] => {
@@ -108,8 +142,13 @@ export class SimulatedFleet {
     );
     const groups =
       members.size === 0 ? [] : [{ key: 'web', application: 'web', profiles: [], isAffected: true, members }];
-    const bases = basesOf(known).map((release) => ({ release }) as ReleaseRef);
-    this.watch = this.judge.step(known, { groups, endings: this.endings, bases, nowMs, wallClockMs: nowMs });
+    const releases = this.#releases.filter(({ release }) => release > baselineOf(known));
+    const other = { otherReleaseOf: () => 0, otherTurns: [] };
+    const times = { nowMs, wallClockMs: nowMs + this.wallClockOffsetMs };
+    const { test, watch } = this.judge.step(known, { groups, endings: this.endings, releases, ...other, ...times });
+    const ref = test && ({ release: this.#findTestRelease(test.without) } as ReleaseRef);
+    if (ref !== undefined) this.judge.noteTestRelease(ref.release);
+    this.watch = { ...watch, goingBack: ref && { ...ref, ...test.testers } };
     const own = { watch: this.watch } as never;
     for (const { counter, name } of this.alive)
       counter.ask(countQuestionsOf({ own }, { instanceId: name, labels: {} }));

@@ -1,5 +1,6 @@
 import { seeded } from '@corral/client/testing';
 import { describe, expect, it } from '@jest/globals';
+import { baselineOf, watchInWords } from '../../records/release-watch.js';
 import { poisson } from '../requests/stage.fake.js';
 import { ERROR_LOGS, UNKNOWN_PATHS } from '../routes/histogram.js';
 import { SimulatedFleet, type SimulatedReplica } from './fleet.fake.js';
@@ -16,7 +17,8 @@ function watch(replicaCount: number, faults: Faults, during = (_fleet: Simulated
       replica.counter.count('served', poisson(2 * (1 - Number(share)), random), route);
     }
   };
-  return { ...fleet.run(serve, () => void during(fleet)), second: fleet.second, secondsBack: fleet.secondsBack };
+  const ended = fleet.run(serve, () => void during(fleet));
+  return { ...ended, second: fleet.second, secondsBack: fleet.secondsBack, mostWithout: fleet.mostWithout };
 }
 
 const between = (fleet: SimulatedFleet, fromS: number, untilS: number): boolean =>
@@ -94,12 +96,117 @@ it('only names a release as a suspect that logs errors', () => {
   });
 });
 
-it.each([
-  [2, 1],
-  [3, 2],
-])('inherits the watch, and for a fault of release %d restores release %d', (bad, restores) => {
-  const faults: Faults = ({ release }, { second }) => ({ 'POST /pay': release >= bad && second > 15 });
-  expect(watch(3, faults, (fleet) => fleet.second === 30 && fleet.release()).restores).toBe(restores);
+describe.each([1, 2, 5])('after several releases on %d replicas, the watch', (count) => {
+  const breaks =
+    (...bad: number[]): Faults =>
+    (replica, fleet) => ({ 'POST /pay': bad.some((release) => fleet.has(replica, release)) });
+  const releaseAt =
+    (...seconds: number[]) =>
+    (fleet: SimulatedFleet): unknown =>
+      seconds.includes(fleet.second) && fleet.release();
+
+  it.each([2, 3, 4, 5])('undoes only release %d of a burst of four', (bad) => {
+    const { second, undoes } = watch(count, breaks(bad), releaseAt(3, 6, 9));
+    expect(undoes).toEqual([bad]);
+    // A single replica must recover for 50 s, and return after each test.
+    expect(second).toBeLessThan(count === 1 ? 240 : 180);
+  });
+
+  it('undoes two changes that are each bad, and no third', () => {
+    expect(watch(count, breaks(2, 4), releaseAt(3, 6)).undoes).toEqual([2, 4]);
+  });
+
+  it('keeps the counts from before a bad release, although a second follows and the controller changes', () => {
+    const during = (fleet: SimulatedFleet): void => {
+      if (fleet.second === 25) fleet.release();
+      if (fleet.second === 30) fleet.judge = new WatchJudge('own');
+    };
+    expect(watch(count, breaks(2), during).undoes).toEqual([2]);
+  });
+
+  it('treats releases of the same key as one', () => {
+    const during = (fleet: SimulatedFleet): unknown =>
+      [3, 6].includes(fleet.second) && fleet.release({ name: fleet.second === 3 ? 'other' : 'key1.inner' });
+    expect(watch(count, breaks(2), during).undoes).toEqual([2, 4]);
+  });
+
+  it.each([true, false])('is not held up by a bot that releases every 5 s (known to be unread: %s)', (isUnread) => {
+    const bot = (fleet: SimulatedFleet): unknown =>
+      fleet.second > 0 && fleet.second % 5 === 0 && fleet.release({ name: 'counter', isUnread });
+    const { second, undoes } = watch(count, breaks(2), bot);
+    expect([undoes, second < 240]).toEqual([[2], true]);
+  });
+
+  it('finds the bad change although the old value of a later rotation has been revoked', () => {
+    const faults: Faults = (replica, fleet) => ({
+      'POST /pay': fleet.has(replica, 2) || (fleet.second > 20 && !fleet.has(replica, 3)),
+    });
+    expect(watch(count, faults, (fleet) => fleet.second === 15 && fleet.release({ wasSecret: true })).undoes).toEqual([
+      2,
+    ]);
+  });
+
+  it('keeps a later value of the same key that repairs the fault during the experiment', () => {
+    let hasRepaired = false;
+    const faults: Faults = (replica, fleet) => ({ 'POST /pay': fleet.has(replica, 2) && !fleet.has(replica, 3) });
+    const repair = (fleet: SimulatedFleet): void => {
+      if (hasRepaired || fleet.secondsBack < 22) return;
+      hasRepaired = true;
+      fleet.release({ name: 'key1' });
+    };
+    expect([watch(count, faults, repair).undoes, hasRepaired]).toEqual([undefined, true]);
+  });
+});
+
+it('goes on with another replica if a deployment replaces that of the experiment', () => {
+  const replace = (fleet: SimulatedFleet): void => {
+    if (fleet.secondsBack !== 5) return;
+    fleet.replicas = fleet.replicas.filter(({ release }) => release === 2);
+    if (fleet.replicas.length < 3) fleet.start('web-new');
+  };
+  const ended = watch(3, ({ release }) => ({ 'POST /pay': release === 2 }), replace);
+  expect([ended.restores, ended.second < 180]).toEqual([1, true]);
+});
+
+it('gives an old secret to one replica only, also if an incident makes it try half of them', () => {
+  const incident: Faults = (_, { second }) => ({ 'POST /pay': second > 10 && second < 500 });
+  const ended = watch(6, incident, (fleet) => fleet.second === 5 && fleet.release({ wasSecret: true }));
+  expect([ended.undoes, ended.mostWithout.get(2), ended.mostWithout.get(3)]).toEqual([undefined, 3, 1]);
+});
+
+it('lets an earlier release pass while a bot keeps the watch going', () => {
+  const fleet = new SimulatedFleet(2);
+  const baselines = new Map<number, number>();
+  fleet.run(
+    ({ counter }) => counter.count('served', 5, 'GET /items'),
+    () => {
+      if (fleet.second > 0 && fleet.second < 700 && fleet.second % 20 === 0) fleet.release({ name: 'counter' });
+      if (fleet.watch !== undefined) baselines.set(fleet.second, baselineOf(fleet.watch));
+    },
+  );
+  expect([baselines.get(595), baselines.get(610), fleet.watch!.status]).toEqual([1, 2, 'passed']);
+});
+
+it.each<[string, (fleet: SimulatedFleet) => unknown, number]>([
+  ['no controller runs for five minutes', (fleet) => (fleet.isControllerDown = between(fleet, 100, 400)), 15],
+  ['the clock steps an hour ahead', (fleet) => (fleet.wallClockOffsetMs = fleet.second > 100 ? 3_600_000 : 0), 10],
+  ['the clock steps an hour back', (fleet) => (fleet.wallClockOffsetMs = fleet.second > 100 ? -3_600_000 : 0), 10],
+])('observes a release for ten minutes although %s', (_what, during, minutes) => {
+  expect(Math.round(watch(2, () => ({}), during).second / 60)).toBe(minutes);
+});
+
+it('lets a suspicion stand beyond the watch, until its symptom ends', () => {
+  const fleet = new SimulatedFleet(2);
+  const serve = ({ counter }: SimulatedReplica): void =>
+    counter.count(between(fleet, 5, 900) ? 'failed' : 'served', 5, 'GET /items');
+  expect(fleet.run(serve)).toMatchObject({ status: 'suspected', isStanding: true });
+  const ended = fleet.run(serve, undefined, () => fleet.watch!.isStanding === true);
+  expect([ended.status, ended.survey, between(fleet, 900, 980)]).toEqual(['suspected', undefined, true]);
+});
+
+it('says that nothing was seen of a worker that counts nothing', () => {
+  expect(watchInWords(new SimulatedFleet(2).run(() => undefined))).toMatch(/^nothing was seen while release 2/u);
+  expect(watchInWords(watch(2, () => ({})))).toBe('nothing got worse while release 2 was watched');
 });
 
 it('begins its experiment again when another controller takes over', () => {
@@ -115,7 +222,11 @@ it('begins its experiment again when another controller takes over', () => {
 });
 
 describe.each(['the same name', 'a new name'])('if a process restarts under %s, the watch', (naming) => {
-  function crash(count: number, dies: (replica: SimulatedReplica, second: number) => boolean, nextReleaseAtS?: number) {
+  function crash(
+    count: number,
+    dies: (replica: SimulatedReplica, second: number, fleet: SimulatedFleet) => boolean,
+    nextReleaseAtS?: number,
+  ) {
     return watch(
       count,
       () => ({}),
@@ -124,7 +235,7 @@ describe.each(['the same name', 'a new name'])('if a process restarts under %s, 
           fleet.release();
           for (const replica of fleet.alive) fleet.follow(replica);
         }
-        for (const replica of fleet.alive.filter((each) => dies(each, fleet.second))) {
+        for (const replica of fleet.alive.filter((each) => dies(each, fleet.second, fleet))) {
           replica.diedAtS = fleet.second;
           fleet.start(naming === 'a new name' ? `${replica.name}+` : replica.name);
         }
@@ -202,8 +313,29 @@ describe.each(['the same name', 'a new name'])('if a process restarts under %s, 
     expect([ended.status, ended.restores, ended.secondsBack]).toEqual(['passed', undefined, 0]);
   });
 
-  it('rolls back a release that crashes, although an unrelated one has followed', () => {
-    expect(crash(3, ({ release, sinceS }, second) => release >= 2 && second - sinceS >= 4, 9).restores).toBe(1);
+  it('undoes a release that crashes, and not the unrelated one that has followed', () => {
+    const ended = crash(3, (replica, second, fleet) => fleet.has(replica, 2) && second - replica.sinceS >= 4, 9);
+    expect([ended.undoes, ended.restores]).toEqual([[2], undefined]);
+  });
+
+  it('undoes a secret that crashes, and gives its old value to few replicas before that', () => {
+    const fleet = new SimulatedFleet(3);
+    const lackingS: number[] = [];
+    const ended = fleet.run(
+      () => undefined,
+      () => {
+        if (fleet.second === -1) fleet.release({ wasSecret: true });
+        if (fleet.second > 0 && fleet.alive.filter((each) => !fleet.has(each, 2)).length > 1)
+          lackingS.push(fleet.second);
+        for (const replica of fleet.alive.filter((each) => fleet.has(each, 2) && fleet.second - each.sinceS >= 4)) {
+          replica.diedAtS = fleet.second;
+          fleet.start(naming === 'a new name' ? `${replica.name}+` : replica.name);
+        }
+      },
+    );
+    expect(ended.undoes).toEqual([2]);
+    // Processes with new names cannot be told apart before one of them has started.
+    expect(lackingS.length).toBeLessThanOrEqual(naming === 'a new name' ? 10 : 0);
   });
 });
 
@@ -216,13 +348,11 @@ it('rolls back a leak at its first round of crashes, if the canary has lasted as
   expect([ended.restores, fleet.second < 180]).toEqual([1, true]);
 });
 
-it.each([
-  ['as it arrives', 1, 1],
-  ['minutes later, as when their host dies', 200, undefined],
-])('if no replica is left, because all have ended %s, decides', (_when, atS, restores) => {
+it.each([1, 200])('only names a suspect if all replicas fall silent after %d s, as in a power cut', (atS) => {
   const kill = (fleet: SimulatedFleet): unknown =>
     fleet.second === atS && fleet.alive.map((each) => (each.diedAtS = atS));
-  expect(watch(2, () => ({}), kill).restores).toBe(restores);
+  const ended = watch(2, () => ({}), kill);
+  expect([ended.status, ended.undoes, ended.isStanding]).toEqual(['suspected', undefined, true]);
 });
 
 it('keeps a release that needs a restart if all replicas are killed for that, and stay down for a while', () => {

@@ -3,6 +3,7 @@ import type { HostClock } from '@corral/timing';
 import { findUndoneReleases } from '../../plan/undone-changes.js';
 import type { CurrentRelease } from '../../records/current-release.js';
 import { releaseOfName } from '../../records/paths.js';
+import { baselineOf, isOpen, UNPROVEN_MAX } from '../../records/release-watch.js';
 import type { Scope } from '../../values/names.js';
 import { childrenOf, type ConfigClient, withSignal } from '../../znodes/client-port.js';
 import { pruneDeclarations } from '../../znodes/declaration-store.js';
@@ -138,9 +139,14 @@ export class Collector {
   }
 }
 
-/** Returns the oldest releases beyond the number to retain, except for those that subscribers see. */
+/** Returns the oldest releases beyond the number to retain, except for those that subscribers see, or that the watch may have to undo. */
 export function expiredReleases(names: readonly string[], current: CurrentRelease, retained: number): string[] {
-  const seen = [current.stable?.release, current.rollout?.candidate.release, current.watch?.goingBack?.release];
+  const { lastRelease, rollout, stable, watch } = current;
+  const seen = [stable?.release, rollout?.candidate.release, watch?.goingBack?.release];
+  // No platform may be running, and then nothing is observed or undone.
+  const isObserved = isOpen(watch) && watch!.observedMs !== undefined;
+  const watchedFrom = isObserved ? Math.max(baselineOf(watch!), lastRelease - UNPROVEN_MAX) : Infinity;
+  const isNeeded = (release: number): boolean => seen.includes(release) || release >= watchedFrom;
   const sorted = [...names].sort();
-  return sorted.slice(0, Math.max(0, sorted.length - retained)).filter((name) => !seen.includes(Number(name)));
+  return sorted.slice(0, Math.max(0, sorted.length - retained)).filter((name) => !isNeeded(Number(name)));
 }

@@ -14,6 +14,7 @@ import {
   type ReleaseRecord,
   type ReleaseRef,
 } from '../../records/record.js';
+import { isOpen } from '../../records/release-watch.js';
 import { IntegrityError } from '../../values/errors.js';
 import { describeScope, type Scope } from '../../values/names.js';
 import { type ConfigClient, ensureScope, withSignal } from '../../znodes/client-port.js';
@@ -56,7 +57,7 @@ export class Repairer {
       for (const ref of [stable, rollout?.candidate]) {
         if (ref !== undefined) await this.#repairRelease(scope, ref, inline, repaired, signal);
       }
-      if (rollout !== undefined || watch?.status === 'watching')
+      if (rollout !== undefined || isOpen(watch))
         await this.#write(await this.#rollouts.adding(scope, signal), repaired, signal);
       if (removal !== undefined) await this.#write(await this.#removed.adding(scope, signal), repaired, signal);
     } catch (error) {

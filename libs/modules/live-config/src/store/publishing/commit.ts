@@ -19,6 +19,8 @@ export interface Commit {
   readonly judging?: JudgingOptions;
   readonly make: DraftBuilder;
   readonly origin?: ReleaseOrigin & Pick<ReleaseRecord, 'isForced'>;
+  /** If true, the release is only stored, so that the watch can give it to the replicas of an experiment. */
+  readonly isTest?: boolean;
   /** Writes that happen together with the release, or not at all. */
   readonly alsoWrite?: ((release: number) => readonly MultiOperation[]) | undefined;
   /** The release that a rollback repeats. */

@@ -14,7 +14,6 @@ import {
   type ReleaseRef,
 } from '../../records/record.js';
 import { lastReleaseIn } from '../../records/release-counter.js';
-import { continueWatch, type JudgingOptions, type ReleaseWatch, startWatch } from '../../records/release-watch.js';
 import { abortRollout, type RolloutState } from '../../records/rollout-state.js';
 import {
   ConflictError,
@@ -43,6 +42,7 @@ import { operationOf, type Precondition, withinJointSize } from './precondition.
 import { rememberSecrets } from './remember-secrets.js';
 import type { Commit, Verdict } from './commit.js';
 import { UnchangedScopes } from './unchanged-scopes.js';
+import { isUnwatched, watchAfter } from './watch-after.js';
 
 /**
  * How often a release is retried after another client has released other documents first. The limit is high, because a busy rival wins over
@@ -415,8 +415,8 @@ function checkBase({ expectedRelease, touches }: Commit, first: ReleaseRecord | 
 }
 
 function recordOf(
-  { author, comment, origin }: Commit,
-  { documents, schemas, revertOf, rollbackOf }: Draft,
+  { author, comment, isTest, origin }: Commit,
+  { alsoReverts, documents, schemas, revertOf, rollbackOf }: Draft,
   { base, current }: { readonly base: ReleaseRecord; readonly current: CurrentRelease },
   release: number,
   { id, createdAtMs }: Attempts,
@@ -433,7 +433,9 @@ function recordOf(
     ...unfinished,
     file: null,
     ...(revertOf === undefined ? {} : { revertOf }),
+    ...(alsoReverts === undefined ? {} : { alsoReverts }),
     ...(rollbackOf === undefined ? {} : { rollbackOf }),
+    ...(isTest === true && { isTest, isGradual: true }),
     documents,
     schemas,
   };
@@ -451,23 +453,6 @@ function lastRolloutAfter(
   return rollout ? abortRollout(rollout.state, reason, createdAtMs).outcome : lastRollout;
 }
 
-/** An emergency or a rollback ends a watch, and has none unless it asks for one, because undoing it would bring the incident back. */
-const isUnwatched = ({ emergency, rollbackOf }: ReleaseRecord, { watchMs }: JudgingOptions): boolean =>
-  (emergency ?? rollbackOf) !== undefined && watchMs === undefined;
-
-function watchAfter(
-  { watch }: CurrentRelease,
-  record: ReleaseRecord,
-  isStaged: boolean,
-  judging: JudgingOptions = {},
-): ReleaseWatch | undefined {
-  const { changes, emergency, parent, release, rollbackOf } = record;
-  if (isStaged) return continueWatch(watch && { ...watch, endsAtMs: undefined, endsAfterMs: watch.endsAtMs });
-  if (isUnwatched(record, judging)) return undefined;
-  if (changes.length === 0) return continueWatch(watch, release);
-  return startWatch(release, parent, judging, (emergency ?? rollbackOf) === undefined ? watch : undefined);
-}
-
 function nextCurrentRelease(
   rollout: RolloutState | undefined,
   current: CurrentRelease,
@@ -478,6 +463,7 @@ function nextCurrentRelease(
   const ref: ReleaseRef = { release: record.release, record: encoded.ref };
   const inline = inlineContents([encoded, ...draft.contents]);
   const { stable } = current;
+  if (record.isTest === true) return { ...current, lastRelease: record.release };
   const shared = { lastRelease: record.release, lastRollout: lastRolloutAfter(current, record), inline };
   if (rollout === undefined) return { ...shared, stable: ref, rollout: undefined };
   const times = { startedAtMs: record.createdAtMs, stageStartedAtMs: record.createdAtMs };

@@ -56,7 +56,15 @@ export async function rollBackTo<Result>(
 /** A rollout may fail a moment before its writer rolls it back, and that must not undo the good release before it. */
 async function defaultTarget(scope: Scope, { reader }: StateSources, signal?: AbortSignal): Promise<number> {
   const { lastRelease, stable } = (await reader.current(scope, signal)).current;
-  if (stable !== undefined && stable.release < lastRelease) return stable.release;
+  for (let later = lastRelease; stable !== undefined && later > stable.release; later -= 1)
+    if ((await reader.intactRecord(scope, later, signal))?.isTest !== true) return stable.release;
+  const inForce = await reader.intactRecord(scope, stable?.release ?? 0, signal);
+  // A person who reacts to the same incident as the watch must not bring the bad keys back.
+  if (inForce?.author === CONTROLLER && inForce.revertOf !== undefined)
+    throw new InvalidInputError(
+      'rollback',
+      `was refused: release ${inForce.release} has just reverted the bad release ${inForce.revertOf}; to go back further, name a release`,
+    );
   const release = await previousRelease(reader, scope, signal);
   if (release === undefined) throw new NotFoundError(`previous release of ${describeScope(scope)}`);
   return release;

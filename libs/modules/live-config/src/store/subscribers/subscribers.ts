@@ -267,12 +267,26 @@ function reportAt(
     const isItsRollout = lastRollout?.release === release && lastRollout.outcome !== 'completed';
     return withdrawnReport(scope, release, isItsRollout ? withdrawn : `withdrawn: ${withdrawn}`);
   }
-  if (rollout?.state.release !== release) return reportOf(scope, release, subscribers, share, withdrawals);
+  if (rollout?.state.release !== release) {
+    const answers = subscribers.map((one) => withTestAsRelease(one, current, { scope, release }));
+    return reportOf(scope, release, answers, share, withdrawals);
+  }
   const selected = subscribers.filter((subscriber) => releaseFor(current, subscriber)?.release === release);
   const report = reportOf(scope, release, selected, share);
   if (selected.length > 0 || subscribers.length === 0) return report;
   const summary = `${report.summary}; its stage selects none of the ${subscribers.length} live subscribers`;
   return { ...report, summary, reached: false };
+}
+
+/** A replica in an experiment of the watch has the keys of every release but the tested ones, so it must not hold up the wait for those. */
+function withTestAsRelease(
+  one: SubscriberInfo,
+  { watch }: CurrentRelease,
+  { release, scope }: Pick<Question, 'release' | 'scope'>,
+): SubscriberInfo {
+  const { release: tried, standsFor = 0, without = [] } = watch?.goingBack ?? {};
+  const hasItsKeys = releaseOf(scope, one) === tried && release <= standsFor && !without.includes(release);
+  return hasItsKeys ? { ...one, [scope.application === undefined ? 'defaultsRelease' : 'release']: standsFor } : one;
 }
 
 /** How long to wait for subscribers, with the defaults filled in. */

@@ -1,0 +1,104 @@
+/**
+ * Tests crashes. These leave no rest to compare with, so every process that starts goes without the changes. If one survives, it returns to
+ * the release, and going back has helped if it crashes again. After a leak or a bad start, which would not show again, survival is enough.
+ */
+import type { Reading } from '../requests/readings.js';
+import type { RouteHistograms } from '../routes/histogram.js';
+import { RouteHistory } from '../routes/route-history.js';
+import {
+  ENDED,
+  type Experiment,
+  findHarms,
+  harmed,
+  HELPED,
+  NO_HELP,
+  PHASE_MS_MAX,
+  RECOVERED_MS,
+  type Result,
+  type Sides,
+  type Testers,
+  unclear,
+} from './experiment.js';
+import type { CrashSuspicion } from './suspicion.js';
+
+export interface CrashSetup {
+  readonly suspicion: CrashSuspicion;
+  /** The running replicas that go back. */
+  readonly replicas: readonly string[];
+  /** The processes that stay on the release. Without this list, the processes that start stay too. */
+  readonly staying: readonly string[] | undefined;
+  /** What the first of `replicas` has counted with the changes. */
+  readonly seen: RouteHistograms;
+  /** Whether the changes replace a secret, whose old value only one replica may get. */
+  readonly isForOneReplica: boolean;
+}
+
+export class CrashExperiment implements Experiment {
+  readonly #history = new RouteHistory();
+  readonly #survivedMs = new Map<string, number>();
+  #phaseMs = 0;
+  /** The only replica that has an old secret, once one has taken it. */
+  #chosen: string | undefined;
+  /** The replica that has survived without the changes, and runs the release again. */
+  #returned: string | undefined;
+
+  constructor(private readonly setup: CrashSetup) {}
+
+  get testers(): Testers {
+    const { replicas, staying, suspicion } = this.setup;
+    const returned = this.#returned === undefined ? [] : [this.#returned];
+    const named = (this.#chosen === undefined ? replicas : [this.#chosen]).filter((name) => name !== this.#returned);
+    if (this.#chosen !== undefined) return { replicas: named };
+    return {
+      replicas: named,
+      programs: suspicion.programs,
+      staying: staying && [...new Set([...staying, ...returned])],
+    };
+  }
+
+  noteNewValues(): void {
+    // The investigation ends this experiment at any release that a replica may read.
+  }
+
+  step(sides: Sides): Result | undefined {
+    this.#phaseMs += sides.ms;
+    // A crash without the changes has another cause.
+    if (sides.crashedBack.length > 0) return NO_HELP;
+    return this.#returned === undefined ? this.#judgeSurvival(sides) : this.#judgeReturn(sides);
+  }
+
+  #judgeSurvival({ back, ms, rest }: Sides): Result | undefined {
+    const { isForOneReplica, seen, suspicion } = this.setup;
+    const witnesses = back.filter(({ name }) => suspicion.bystanders?.has(name) !== true);
+    if (isForOneReplica) this.#chosen ??= witnesses[0]?.name;
+    this.#history.add(ms, back, rest);
+    const [harm] = findHarms(this.#history, seen);
+    if (harm !== undefined && harm.level !== 'suspected') return harmed(harm);
+    const survivor = this.#findSurvivor(witnesses, ms, suspicion.survivalMs!);
+    const isOverdue = this.#phaseMs >= PHASE_MS_MAX;
+    if (survivor === undefined) return isOverdue ? unclear(this.#history) : undefined;
+    // A doubt about the earlier values is decided before all replicas get them.
+    if (harm !== undefined && !isOverdue) return undefined;
+    if (!suspicion.isRepeatable) return HELPED;
+    this.#returned = survivor;
+    this.#phaseMs = 0;
+    this.#survivedMs.clear();
+    return undefined;
+  }
+
+  #judgeReturn({ crashedRest, ms, rest }: Sides): Result | undefined {
+    if (crashedRest.some(({ instanceId }) => instanceId === this.#returned)) return HELPED;
+    const survivalMs = Math.max(RECOVERED_MS, this.setup.suspicion.survivalMs!);
+    const own = rest.filter(({ name }) => name === this.#returned);
+    if (this.#findSurvivor(own, ms, survivalMs) !== undefined) return ENDED;
+    // The replica may have restarted under another name. Processes have crashed with the changes, and nothing speaks for those.
+    return this.#phaseMs >= survivalMs + RECOVERED_MS ? HELPED : undefined;
+  }
+
+  /** A crash may be recorded only after half a minute, so a replica must be heard to count as alive. */
+  #findSurvivor(some: readonly Reading[], ms: number, survivalMs: number): string | undefined {
+    for (const { name } of some) this.#survivedMs.set(name, (this.#survivedMs.get(name) ?? 0) + ms);
+    if (some.some(({ state }) => state === 'silent')) return undefined;
+    return some.find(({ name, state }) => state === 'counted' && this.#survivedMs.get(name)! >= survivalMs)?.name;
+  }
+}
