@@ -7,6 +7,7 @@ import { playDiscovery } from './workloads/discovery.js';
 import { Fleet } from './workloads/fleet.js';
 import { playReleases } from './workloads/releases.js';
 import { playTimeline } from './workloads/timeline.js';
+import { playWatches } from './workloads/watches.js';
 import type { Workload } from './world/plan.js';
 import { Violation } from './world/violation.js';
 import { World } from './world/world.js';
@@ -21,6 +22,7 @@ const PLAYS: Readonly<Record<Workload, (fleet: Fleet) => Promise<void>>> = {
   databases: playDatabases,
   timeline: playTimeline,
   consul: playConsul,
+  watches: playWatches,
 };
 
 /** The result of one seed. It is plain data, so that another process can pass it on. */

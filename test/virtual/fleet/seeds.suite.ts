@@ -2,6 +2,7 @@ import { afterAll, expect, it } from '@jest/globals';
 import { LimitCounts } from './limit-counts.js';
 import { runSeed } from './run-seed.js';
 import { storyOf } from './story.js';
+import { seedsOf } from './world/plan.js';
 
 /** How many seeds the suite runs, from 1 on. Any twenty have every workload. */
 const SEED_COUNT = Number(process.env['CORRAL_FLEET_SEEDS'] ?? 20);
@@ -18,7 +19,8 @@ const DNS_SEED = 96;
 /** Declares a test for each seed of one half, so that Jest can run the halves on two cores. */
 export function itKeepsThePromises(half: 'first' | 'second'): void {
   const firstSeeds = Array.from({ length: SEED_COUNT }, (_, index) => index + 1);
-  const seeds = [...new Set([...firstSeeds, ...NEST_SEEDS, DNS_SEED, ...RARE_SEEDS])];
+  const watchSeeds = seedsOf(2, Math.ceil(SEED_COUNT / 10), 'watches');
+  const seeds = [...new Set([...firstSeeds, ...NEST_SEEDS, DNS_SEED, ...watchSeeds, ...RARE_SEEDS])];
   const middle = Math.floor(seeds.length / 2);
   const limits = new LimitCounts();
   afterAll(() => void process.stdout.write(`${limits.summary()}\n`));

@@ -3,7 +3,15 @@ import type { Dice } from './dice.js';
 import type { Check, Habits, Template, Transport } from './process.js';
 
 /** The work that dominates a run. One world with all work at once would be too slow, and its faults would excuse everything. */
-export const WORKLOADS = ['releases', 'deployments', 'discovery', 'databases', 'timeline', 'consul'] as const;
+export const WORKLOADS = [
+  'releases',
+  'deployments',
+  'discovery',
+  'databases',
+  'timeline',
+  'consul',
+  'watches',
+] as const;
 export type Workload = (typeof WORKLOADS)[number];
 
 /** Any twenty consecutive seeds have the same mix of workloads. */
@@ -14,12 +22,17 @@ const ROTATION: readonly Workload[] = [
   ...(['releases', 'deployments', 'discovery', 'releases', 'consul'] as const),
 ];
 
-export const workloadOf = (seed: number): Workload => ROTATION[seed % ROTATION.length]!;
+/** A watch takes minutes, so its workload has seeds of its own instead of a share of all. */
+export const FIRST_WATCH_SEED = 2_000_000_000;
+
+export const workloadOf = (seed: number): Workload =>
+  seed >= FIRST_WATCH_SEED ? 'watches' : ROTATION[seed % ROTATION.length]!;
 
 /** Returns the first `count` seeds from `first` on that have the workload. Without a workload, every seed counts. */
 export function seedsOf(first: number, count: number, workload: Workload | undefined): number[] {
   const seeds: number[] = [];
-  for (let seed = first; seeds.length < count; seed += 1)
+  const offset = workload === 'watches' && first < FIRST_WATCH_SEED ? FIRST_WATCH_SEED : 0;
+  for (let seed = first + offset; seeds.length < count; seed += 1)
     if ((workload ?? workloadOf(seed)) === workloadOf(seed)) seeds.push(seed);
   return seeds;
 }
@@ -102,9 +115,15 @@ export interface Plan extends Surroundings, Population {
 const EMPTY: Population = { applications: [], replicas: [], callers: [], stages: [], members: 'apart' };
 
 export function drawPlan(workload: Workload, dice: Dice): Plan {
-  const faultlessShare = { releases: 0.15, deployments: 0.6, discovery: 0.05, databases: 0.1, timeline: 0, consul: 0 }[
-    workload
-  ];
+  const faultlessShare = {
+    releases: 0.15,
+    deployments: 0.6,
+    discovery: 0.05,
+    databases: 0.1,
+    timeline: 0,
+    consul: 0,
+    watches: 0,
+  }[workload];
   const surroundings: Surroundings = {
     latencyMsMax: dice.pick([0, 10, 10, 30]),
     skewMsMax: dice.pick([0, 300_000, 1_200_000]),
@@ -117,7 +136,9 @@ export function drawPlan(workload: Workload, dice: Dice): Plan {
   return {
     workload,
     ...surroundings,
-    ...(workload === 'timeline' || workload === 'consul' ? EMPTY : draw[workload](dice, surroundings)),
+    ...(workload === 'timeline' || workload === 'consul' || workload === 'watches'
+      ? EMPTY
+      : draw[workload](dice, surroundings)),
   };
 }
 
