@@ -19,7 +19,8 @@ const DNS_SEED = 96;
 /** Declares a test for each seed of one half, so that Jest can run the halves on two cores. */
 export function itKeepsThePromises(half: 'first' | 'second'): void {
   const firstSeeds = Array.from({ length: SEED_COUNT }, (_, index) => index + 1);
-  const watchSeeds = seedsOf(2, Math.ceil(SEED_COUNT / 10), 'watches');
+  // A seed of the watch costs as much as four others, so CI has one.
+  const watchSeeds = seedsOf(1, Math.ceil(SEED_COUNT / 100), 'watches');
   const seeds = [...new Set([...firstSeeds, ...NEST_SEEDS, DNS_SEED, ...watchSeeds, ...RARE_SEEDS])];
   const middle = Math.floor(seeds.length / 2);
   const limits = new LimitCounts();

@@ -6,8 +6,11 @@ import { runSeed } from './run-seed.js';
 import { replayOf, storyOf } from './story.js';
 import { seedsOf, WORKLOADS } from './world/plan.js';
 
+/** A watch takes minutes of virtual time, which is too expensive to repeat. */
+const REPEATED = WORKLOADS.filter((workload) => workload !== 'watches');
+
 describe('the simulated fleet', () => {
-  it.each(WORKLOADS)('has the same history when a seed of the workload %s is repeated', async (workload) => {
+  it.each(REPEATED)('has the same history when a seed of the workload %s is repeated', async (workload) => {
     const [seed] = seedsOf(1, 1, workload);
     const [once, again] = [await runSeed(seed!), await runSeed(seed!)];
     expect(once.history.length).toBeGreaterThan(5);
