@@ -119,21 +119,7 @@ async function planChange(change: Change, state: State, budget: TimeBudget): Pro
       budget,
     );
   }
-  const pace = new Pace();
-  for (const each of changes) {
-    if (each.entry === undefined) continue;
-    await pace.before(workOf(each.stored.format, each.stored.content));
-    if (!force) warnings.push(...(await checkEffect(each.stored, around)));
-    warnings.push(...(await findUnreadKeys(each.stored, around, state.declared)));
-    const copies = await findSecretCopies(each.stored, around);
-    // The next file of a pipeline may replace the copy, so only an edit is refused.
-    if (edited && !force && copies.length > 0)
-      throw new InvalidInputError(
-        each.id,
-        `would not replace the secret everywhere: ${copies.join('; ')}; set or unset it there first, or pass --force`,
-      );
-    warnings.push(...copies.map((copy) => `${copy}, so change that secret there too`));
-  }
+  warnings.push(...(await checkDocuments(changes, around, state.declared, force)));
   const bound = await withSchemas(applyChanges(base, changes), change.schemas ?? {}, budget);
   const draft = merged ? withSupplyOf(source, merged, bound, change, supply) : { ...bound, revertOf: revert };
   return {
@@ -141,6 +127,32 @@ async function planChange(change: Change, state: State, budget: TimeBudget): Pro
     documents,
     replaced: edited?.replaced ?? [],
   };
+}
+
+/** Checks the effect of each written document, and returns warnings. @throws InvalidInputError */
+async function checkDocuments(
+  changes: readonly PreparedChange[],
+  around: Surroundings,
+  declared: DeclaredKeys,
+  force: boolean,
+): Promise<string[]> {
+  const warnings: string[] = [];
+  const pace = new Pace();
+  for (const each of changes) {
+    if (each.entry === undefined) continue;
+    await pace.before(workOf(each.stored.format, each.stored.content));
+    if (!force) warnings.push(...(await checkEffect(each.stored, around)));
+    warnings.push(...(await findUnreadKeys(each.stored, around, declared)));
+    const copies = await findSecretCopies(each.stored, around);
+    // The next file of a pipeline may replace the copy, so only an edit is refused.
+    if (around.edited && !force && copies.length > 0)
+      throw new InvalidInputError(
+        each.id,
+        `would not replace the secret everywhere: ${copies.join('; ')}; set or unset it there first, or pass --force`,
+      );
+    warnings.push(...copies.map((copy) => `${copy}, so change that secret there too`));
+  }
+  return warnings;
 }
 
 async function findingsOf(
