@@ -106,13 +106,15 @@ export function releaseFor(current: CurrentRelease, instance: InstanceIdentity |
 export function statusOf(scope: Scope, current: CurrentRelease): ScopeStatus {
   const { stable, lastRelease, rollout, lastRollout } = current;
   const { survey: _survey, ...watch } = current.watch ?? {};
+  // The controller stores an overdue time as a negative one, but a duration in the API is never negative.
+  const unproven = current.watch?.unproven?.map((each) => ({ ...each, leftMs: Math.max(0, each.leftMs) }));
   const status = {
     scope,
     release: stable?.release ?? 0,
     lastRelease,
     rollout: rollout?.state,
     lastRollout,
-    ...(current.watch && { watch: watch as ReleaseWatch }),
+    ...(current.watch && { watch: { ...watch, ...(unproven && { unproven }) } as ReleaseWatch }),
   };
   if (current.removal === undefined) return status;
   const { id: _id, ...removal } = current.removal;
