@@ -48,7 +48,7 @@ export interface GoingBack extends ReleaseRef {
 /** A release that has not passed its watch yet. The entry also stands for the releases between the one before and itself. */
 export interface UnprovenRelease {
   readonly release: number;
-  /** For how long it must still be observed. The time is negative while a doubt holds it back. */
+  /** For how long it must still be observed. */
   readonly leftMs: number;
   /** Set if the release has named `watchMs`, so that a wait includes its watch. */
   readonly isAwaited?: boolean | undefined;
