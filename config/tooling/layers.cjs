@@ -110,7 +110,7 @@ const layers = {
     floor: 'client',
     home: 'libs/api/platform-client',
     mayImport: ['primitives'],
-    npm: ['eventsource-parser'],
+    npm: ['eventsource-parser', 'ws'],
   },
   api: {
     floor: 'app',
@@ -339,6 +339,7 @@ const layers = {
       'prom-client',
       'reflect-metadata',
       'rxjs',
+      'ws',
       'yaml',
     ],
   },

@@ -20,6 +20,7 @@ import { sendProblem } from './transport/http/problem.filter.js';
 import { RequestEdge } from './transport/http/request-edge.js';
 import { RouteTable } from './transport/http/route-table.js';
 import { UnreadAnswers } from './transport/http/unread-answers.js';
+import { UpgradableRequest } from './transport/http/upgradable-request.js';
 import { requestIdOf } from './transport/request-id.js';
 
 /** As long as Node lets a path become: names that are too long are reported where names are checked. */
@@ -61,8 +62,9 @@ export async function createApplication(
 }
 
 function createAdapter({ bodyBytesMax }: PlatformConfig, tls: PortTls | undefined): FastifyAdapter {
+  const requests = { IncomingMessage: UpgradableRequest };
   const options: FastifyServerOptions = {
-    ...(tls && { https: tls.httpsOptions }),
+    ...(tls ? { https: { ...tls.httpsOptions, ...requests } } : { http: requests }),
     bodyLimit: bodyBytesMax,
     genReqId: ({ headers }) => requestIdOf(headers['x-request-id']),
     routerOptions: { ignoreTrailingSlash: true, maxParamLength: PATH_PART_LENGTH_MAX },

@@ -21,6 +21,7 @@ import { servesDns } from './core/settings/serves-dns.js';
 import { createApplication } from './create-application.js';
 import { EnsembleAccess } from './features/admin/ensemble-access.js';
 import { ProbeGuard } from './features/background/probe-guard.js';
+import { LinkSockets } from './features/link/link-sockets.js';
 import { RepeatedMessages } from './features/link/repeated-messages.js';
 import { type Listeners, SOCKET_LISTENERS } from './listeners.js';
 import { PlatformModule } from './platform.module.js';
@@ -174,6 +175,7 @@ function listenHttp(
   // Only Fastify's hooks give a request its span.
   if (config.tracing === undefined)
     server.off('request', fastify).on('request', application.get(RepeatedMessages).before(fastify));
+  application.get(LinkSockets).listen(server);
   limitConnections(server, application, config);
   return listeners.http(application, config.httpAddress, config.httpPort);
 }

@@ -3,7 +3,7 @@ import type { SecureContextOptions } from 'node:tls';
 import { InvalidPlatformOptionError } from './errors.js';
 import type { PlatformTimers } from './timers.js';
 
-type TlsFiles = Pick<SecureContextOptions, 'ca' | 'cert' | 'key'>;
+export type TlsFiles = Pick<SecureContextOptions, 'ca' | 'cert' | 'key'>;
 
 export interface PlatformClientOptions {
   /** Platforms of one ensemble, such as `https://corral-1:8181`. They are tried in order. */

@@ -2,10 +2,10 @@ import { LastKnown, markOwnSocket } from '@corral/primitives';
 import dns, { type LookupAddress } from 'node:dns';
 import http, { type ClientRequest, type IncomingMessage } from 'node:http';
 import https from 'node:https';
-import { isIP, type LookupFunction } from 'node:net';
+import { isIP, type LookupFunction, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { InvalidPlatformOptionError } from './errors.js';
-import type { PlatformClientOptions } from './options.js';
+import type { PlatformClientOptions, TlsFiles } from './options.js';
 import { type PlatformTimers, TimeoutError, timersOf } from './timers.js';
 
 const CONNECT_MS_MAX = 5000;
@@ -50,6 +50,7 @@ export class NoAnswerError extends TimeoutError {}
 export class LateHeadError extends TimeoutError {}
 
 type Scheme = 'http' | 'https';
+const schemeOf = (url: string): Scheme => (url.startsWith('https:') ? 'https' : 'http');
 type TransportOptions = Pick<PlatformClientOptions, 'createConnection' | 'tls'>;
 
 /** Sends one HTTP request to one platform. Redirects are not followed, so the token goes nowhere else. */
@@ -82,7 +83,7 @@ export class Transport {
       } catch (error) {
         // Node.js itself has tried every address if none has accepted the connection.
         if (address === undefined || exchange.signal?.aborted === true) throw error;
-        this.#putLast(address);
+        this.putLast(address);
         if (!(error instanceof NotSentError) || triedCount >= this.addressCountOf(url)) throw error;
       }
     }
@@ -93,7 +94,58 @@ export class Transport {
     return this.#addresses.countOf(new URL(url).hostname);
   }
 
-  #putLast(address: string): void {
+  /** The current files of TLS. */
+  tls(): TlsFiles | undefined {
+    const { tls } = this.#options;
+    return typeof tls === 'function' ? tls() : tls;
+  }
+
+  /** Returns the options with which a request uses the pool of connections to a URL. */
+  poolOptions(url: string): object {
+    return { ...this.tls(), agent: this.#pools[schemeOf(url)] };
+  }
+
+  /**
+   * Opens a connection that does not keep the process alive, after an earlier one has broken. A failure is the result and not a rejection,
+   * because it is the usual outcome during an outage.
+   */
+  dial(url: string, timeoutMs: number): Promise<Error | Socket> {
+    const { hostname, port } = new URL(url);
+    const scheme = schemeOf(url);
+    const host = hostname.replace(/^\[|\]$/g, '');
+    const tls = scheme === 'https' ? { ...this.tls(), servername: isIP(host) === 0 ? host : undefined } : undefined;
+    const options = { ...tls, host, port: Number(port) || (tls ? 443 : 80), lookup: this.#lookup, noDelay: true };
+    const timers = timersOf({ isBackground: true }, this.#timers);
+    const isOwn = this.#options.createConnection === undefined;
+    return new Promise((resolve) => {
+      let timer: unknown;
+      const fail = (cause: NodeJS.ErrnoException): void => {
+        timers.clearTimeout(timer);
+        resolve(
+          cause instanceof TimeoutError ? cause : new NotSentError(cause.message.trim() || cause.code, { cause }),
+        );
+      };
+      const socket = this.#pools[scheme].createConnection(options, (error) => error && fail(error)) as
+        Socket | undefined;
+      if (socket === undefined) return;
+      const limit = (ms: number): void => {
+        timers.clearTimeout(timer);
+        timer = timers.setTimeout(() => socket.destroy(new TimeoutError(`no connection within ${ms} ms`)), ms);
+      };
+      const connected = (): void => {
+        timers.clearTimeout(timer);
+        resolve(socket);
+      };
+      limit(Math.min(CONNECT_MS_MAX, timeoutMs));
+      socket.unref().on('error', fail);
+      if (!isOwn && !socket.connecting) connected();
+      else if (!isOwn || tls === undefined) socket.once('connect', connected);
+      else socket.once('connect', () => limit(AFTER_BREAK.handshakeMs)).once('secureConnect', connected);
+    });
+  }
+
+  /** Makes an address the last that is tried for its name. */
+  putLast(address: string): void {
     this.#failed.delete(address);
     this.#failed.add(address);
     if (this.#failed.size > FAILED_MAX) this.#failed.delete([...this.#failed][0]!);
@@ -105,10 +157,10 @@ export class Transport {
     onAddress: (address: string | undefined) => void,
   ): Promise<IncomingMessage> {
     const { body, headers, headMs, isIdempotent, method, onLateAnswer, signal, target, timeoutMs } = exchange;
-    const { createConnection, tls: given } = this.#options;
-    const tls = typeof given === 'function' ? given() : given;
+    const { createConnection } = this.#options;
+    const tls = this.tls();
     const timers = timersOf(exchange, this.#timers);
-    const scheme = url.startsWith('https:') ? 'https' : 'http';
+    const scheme = schemeOf(url);
     // A request that must not be repeated gets a new connection. A server may close an idle one just as it is reused, which would leave the
     // outcome unknown.
     const agent = isIdempotent ? this.#pools[scheme] : this.#agent(scheme, false);
@@ -173,7 +225,7 @@ export class Transport {
 
   /** Closes the idle connections. The next requests then use new ones, which a load balancer may give to another platform. */
   closeIdle(): void {
-    if (this.#lastAddress !== undefined) this.#putLast(this.#lastAddress);
+    if (this.#lastAddress !== undefined) this.putLast(this.#lastAddress);
     for (const { freeSockets } of Object.values(this.#pools)) {
       for (const socket of Object.values(freeSockets).flat()) socket?.destroy();
     }

@@ -35,11 +35,16 @@ export class ApiStage extends VirtualStage {
   readonly #closers: (() => unknown)[] = [];
   platforms: VirtualPlatform[] = [];
 
+  get tokenFile(): string {
+    return join(this.#home, 'tokens.yaml');
+  }
+
   async start(platformCount = 2): Promise<this> {
     const sha256 = (name: string) => createHash('sha256').update(name).digest('hex');
     const tokens = ['team', 'colleague'].map((name) => ({ name, sha256: sha256(name), grants: [GRANT] }));
     tokens.push({ name: 'viewer', sha256: sha256('viewer'), grants: [{ ...GRANT, role: 'viewer' }] });
-    const [tokenFile, keyFile] = [join(this.#home, 'tokens.yaml'), join(this.#home, 'keys.txt')];
+    const { tokenFile } = this;
+    const keyFile = join(this.#home, 'keys.txt');
     writeFileSync(tokenFile, JSON.stringify({ tokens }));
     writeFileSync(keyFile, KEYS);
     const environment = { CORRAL_PLATFORM_AUTH_TOKEN_FILE: tokenFile, CORRAL_PLATFORM_CONFIG_KEY_FILE: keyFile };

@@ -1,8 +1,9 @@
-/** One long poll carries all that a process holds and follows, whichever platform gets each message. */
+/** One link carries all that a process holds and follows, whichever platform gets each message. */
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { CallerProgress, remoteApi } from '@corral/api';
 import type { LinkAnswer } from '@corral/api/internal';
 import { PlatformUnreachableError } from '@corral/platform-client';
+import { withoutUpgrades } from '../support/without-upgrades.js';
 import { ApiStage } from './api-stage.js';
 
 const JOINT = '/v1/process-heartbeat';
@@ -36,19 +37,29 @@ describe('the link of a process', () => {
     other().send('POST', '/v1/registry/services/shop-stock/instances', { id, address: '127.0.9.2', ttlMs: 300_000 });
   const subscriber = async () => (await other().get(`/v1/${CART}/subscribers`)).body.subscribers[0] as unknown;
 
-  /** A `proxy` sends each request to another platform, and a `lossy` one also loses every third answer. */
-  async function startProcess(way = 'list', linkRoute = LINK) {
+  /** Only `socket` upgrades. A `proxy` sends each request to another platform, and a `lossy` one also loses every third answer. */
+  async function startProcess(way = 'socket', linkRoute = LINK) {
     await release(1);
     await addStock('a');
     const urls = stage.platforms.map(({ url }) => url);
-    const clients = [urls, urls.toReversed()].map((each) => stage.platformClient({ urls: each, token: () => token }));
+    const createConnection = ({ host, port }: { host: string; port: number }) => {
+      const connection = stage.cluster.connect(`http://${host}:${port}`);
+      return way === 'socket' ? connection : withoutUpgrades(connection);
+    };
+    const clients = [urls, urls.toReversed()].map((each) =>
+      stage.platformClient({ urls: each, token: () => token, createConnection }),
+    );
     const senders = clients.map((each) => each.request.bind(each) as (...request: unknown[]) => Promise<never>);
     const seen = { paths: [] as string[], values: [] as unknown[], stock: [] as string[], isStale: false };
     let count = 0;
     clients[0]!.request = async (method: string, path: string, input: object) => {
       seen.paths.push(path);
       const number = count++;
-      const answer = await senders[way === 'list' ? 0 : number % 2]!(method, path === LINK ? linkRoute : path, input);
+      const answer = await senders[way === 'list' || way === 'socket' ? 0 : number % 2]!(
+        method,
+        path === LINK ? linkRoute : path,
+        input,
+      );
       if (way === 'lossy' && seen.stock.length > 0 && path === LINK && number % 3 === 0)
         throw new PlatformUnreachableError([]);
       return answer;
@@ -80,13 +91,13 @@ describe('the link of a process', () => {
     return { seen, registration, close };
   }
 
-  it.each(['list', 'proxy'])(
-    'costs one request in 5 s at rest, and tells the instance of an override: %s',
+  it.each(['list', 'proxy', 'socket'])(
+    'costs one poll in 5 s at rest, or none on a socket, and tells the instance of an override: %s',
     async (way) => {
       const { close, registration, seen } = await startProcess(way);
       await stage.sleep(120_000);
       expect(await present()).toEqual(['instance', 'subscriber']);
-      expect(seen.paths).toEqual(new Array(24).fill(LINK));
+      expect(seen.paths).toEqual(new Array(way === 'socket' ? 0 : 24).fill(LINK));
       await other().send('PATCH', '/v1/registry/services/shop-cart/instances/instance', { weight: 3 });
       await stage.sleep(5100);
       expect(registration.instance.weight).toBe(3);
@@ -96,7 +107,7 @@ describe('the link of a process', () => {
     },
   );
 
-  it.each(['list', 'proxy', 'lossy'])(
+  it.each(['list', 'proxy', 'lossy', 'socket'])(
     'brings each change once, and stores each answer to a release: %s',
     async (way) => {
       const { close, seen } = await startProcess(way);
@@ -112,19 +123,23 @@ describe('the link of a process', () => {
     },
   );
 
-  it.each(['freeze', 'cutOff', 'crash'] as const)('moves on within 9 s after a %s of its platform', async (fault) => {
-    const { close, registration, seen } = await startProcess();
-    const { leaseId } = registration.instance.lease!;
-    stage.platforms[0]!.simulated[fault]();
-    await release(2);
-    await addStock('b');
-    await stage.sleep(9000);
-    expect(seen).toMatchObject({ values: [1, 2], stock: ['a', 'b'], isStale: false });
-    await stage.sleep(60_000);
-    expect([await present(), registration.instance.lease!.leaseId]).toEqual([['instance', 'subscriber'], leaseId]);
-    if (fault === 'freeze') stage.platforms[0]!.simulated.resume();
-    await close();
-  });
+  const FAULTS = ['freeze', 'cutOff', 'crash'] as const;
+  it.each(FAULTS.flatMap((fault) => ['list', 'socket'].map((way) => ({ fault, way }))))(
+    'moves on within 9 s after a $fault of its platform: $way',
+    async ({ fault, way }) => {
+      const { close, registration, seen } = await startProcess(way);
+      const { leaseId } = registration.instance.lease!;
+      stage.platforms[0]!.simulated[fault]();
+      await release(2);
+      await addStock('b');
+      await stage.sleep(9000);
+      expect(seen).toMatchObject({ values: [1, 2], stock: ['a', 'b'], isStale: false });
+      await stage.sleep(60_000);
+      expect([await present(), registration.instance.lease!.leaseId]).toEqual([['instance', 'subscriber'], leaseId]);
+      if (fault === 'freeze') stage.platforms[0]!.simulated.resume();
+      await close();
+    },
+  );
 
   it('lists a caller behind a proxy once, and not for long after it has ended', async () => {
     const { close } = await startProcess('proxy');

@@ -42,7 +42,7 @@ export function startCommand(servers: Servers, host: TestHost, dice: Dice, line:
     httpPost: check,
     startProcess: program?.start ?? noProgram,
     probes: { commandProbe: probe, grpcProbe: probe, httpProbe: probe, tcpProbe: probe },
-    createConnection: ({ host: address, port }) => world.cluster.network.connect(host, { address, port }),
+    createConnection: servers.connectionsFrom(host),
   });
   servers.logs.push(() => `== corral ${words.join(' ')}\n${command.stderr}`);
   void command.exited.then((code) => {

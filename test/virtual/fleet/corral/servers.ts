@@ -1,11 +1,12 @@
 import { type Api, directApi, type RemoteApi, remoteApi } from '@corral/api';
 import type { TestHost } from '@corral/client/testing';
-import { PlatformClient } from '@corral/platform-client';
+import { PlatformClient, type PlatformClientOptions } from '@corral/platform-client';
 import type { TestPlatformOptions } from '@corral/platform/testing';
 import { silentLogger } from '@corral/primitives';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
+import { withoutUpgrades } from '../../contract/support/without-upgrades.js';
 import { TokenFile } from '../../contract/support/token-file.js';
 import type { Dice } from '../world/dice.js';
 import { isOpen } from '../world/interval.js';
@@ -42,6 +43,7 @@ export class Servers {
   ]);
   /** What the agents and commands of the world have logged. */
   readonly logs: (() => string)[] = [];
+  #clientCount = 0;
 
   constructor(world: World) {
     this.world = world;
@@ -77,6 +79,15 @@ export class Servers {
     return dice.chance(0.5) ? urls : urls.reverse();
   }
 
+  /** Every third client reaches the platforms through a proxy that refuses upgrades, so each world has sockets and long polls. */
+  connectionsFrom(host: TestHost): NonNullable<PlatformClientOptions['createConnection']> {
+    const refusesUpgrades = ++this.#clientCount % 3 === 0;
+    return ({ host: address, port }) => {
+      const connection = this.world.cluster.network.connect(host, { address, port });
+      return refusesUpgrades ? withoutUpgrades(connection) : connection;
+    };
+  }
+
   remoteApi(host: TestHost, urls: readonly string[], token = TEAM, { acceptStale = false } = {}): RemoteApi {
     const { clock, random } = host;
     const platform = new PlatformClient({
@@ -85,7 +96,7 @@ export class Servers {
       token,
       timers: clock,
       urls: [...urls],
-      createConnection: ({ host: address, port }) => this.world.cluster.network.connect(host, { address, port }),
+      createConnection: this.connectionsFrom(host),
     });
     return remoteApi(platform, { author: token, clock, random });
   }

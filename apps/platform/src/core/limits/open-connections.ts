@@ -32,6 +32,12 @@ export class OpenConnections {
     this.#open.set(connection, drain);
   }
 
+  /** Replaces the `drain` of a connection that has changed its protocol. It is called at once if the connection was asked already. */
+  onDrain(connection: object, drain: () => void): void {
+    if (this.#open.has(connection)) this.#open.set(connection, drain);
+    else drain();
+  }
+
   closed(connection: object): void {
     this.#open.delete(connection);
   }

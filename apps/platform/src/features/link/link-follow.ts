@@ -209,6 +209,20 @@ export class LinkFollow implements ReportingPart {
     return !this.#link.ensemble.isConnected || this.#cursor === undefined || this.#cursor.feed.isStale === true;
   }
 
+  /** Whether the watch is open and current, and has nothing to tell or to store. */
+  get isAtRest(): boolean {
+    return this.isOpen && !this.isWorking && !this.isStale && this.#events().length === 0 && this.error === undefined;
+  }
+
+  /** Whether drains wait for the confirmations of this part. */
+  get isCaller(): boolean {
+    return this.reports.isCaller;
+  }
+
+  noteAbsence(sequence: number, absence: 'ended' | 'silent'): void {
+    this.reports.noteAbsence(sequence, absence);
+  }
+
   /** Large events are news only if `mayBeLarge` says that they can be sent now. */
   hasNews(mayBeLarge: () => boolean): boolean {
     return this.#state === 'ended' || this.error !== undefined || this.#sendable(mayBeLarge).length > 0;

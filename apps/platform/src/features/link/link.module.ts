@@ -10,6 +10,7 @@ import { RegistryModule } from '../registry/registry.module.js';
 import { ShardingModule } from '../sharding/sharding.module.js';
 import { BytesInFlight } from './bytes-in-flight.js';
 import { FollowKinds } from './follow-kinds.js';
+import { LinkSockets } from './link-sockets.js';
 import { LinkService } from './link.service.js';
 import { RepeatedMessages } from './repeated-messages.js';
 import { ResumeQueue } from './resume-queue.js';
@@ -17,6 +18,6 @@ import { ResumeQueue } from './resume-queue.js';
 @Module({
   imports: [ConfigModule, CoordinationModule, FailoverModule, HttpModule, NamesModule, RegistryModule, ShardingModule],
   controllers: apiControllers(LINK, LinkService),
-  providers: [BytesInFlight, FollowKinds, LinkService, RepeatedMessages, ResumeQueue],
+  providers: [BytesInFlight, FollowKinds, LinkService, LinkSockets, RepeatedMessages, ResumeQueue],
 })
 export class LinkModule {}

@@ -1,13 +1,13 @@
 /**
  * The platform's side of the link. When each role of a process resumes on a connection of its own, a restart of the servers causes more
- * retries than they can answer. So a process sends one long poll with its whole state, and cannot ask again before it has its answer.
+ * retries than they can answer. So a process sends one message with its whole state, and cannot ask again before it has its answer.
  *
  * The invariant is that what a platform remembers of a process is only a cache: any platform can answer any message, and an answer may be
  * lost. A platform therefore acts only for a message that it holds, and never sends a view that is older than the message's revisions.
  *
  * `ProcessLink` decides when to answer. `LinkLeases`, `LinkFollow` and `FollowReports` pass the parts of a message to the operations of
  * the single routes, which `FollowKinds` names. `ResumeQueue` bounds how many processes open their watches at once, and
- * `BytesInFlight` how many get a large answer at once.
+ * `BytesInFlight` how many get a large answer at once. A message comes as a long poll, or through `LinkSockets`.
  */
 import { type InputClass, invalidField, LINK, type LinkMessageDto, type LinkOperations } from '@corral/api/internal';
 import { isSameJson } from '@corral/primitives';
@@ -20,7 +20,7 @@ import { InstanceLeases } from '../registry/instance-leases.js';
 import { TrafficReports } from '../registry/traffic/traffic-reports.js';
 import { BytesInFlight } from './bytes-in-flight.js';
 import { FollowKinds } from './follow-kinds.js';
-import { ProcessLink } from './process-link.js';
+import { ProcessLink, type Reply } from './process-link.js';
 import { ResumeQueue } from './resume-queue.js';
 
 /** The beginning of a message as Corral's clients write it. The rest of the text stays the same while a process is at rest. */
@@ -50,6 +50,12 @@ export class LinkService extends ApiService<LinkOperations> {
     private readonly streams: OpenStreams,
   ) {
     super(LINK, ensemble);
+  }
+
+  /** Serves a message that has come on a socket. @throws ProblemError */
+  hold(message: LinkMessageDto, call: Call, reply: Reply, isRepeated: boolean): void {
+    this.authorize(call, 'exchange', message);
+    this.#linkFor(message, call).hold(message, call, reply, isRepeated);
   }
 
   /** Returns the message in a text that differs from its process's last one only in the sequence number, without parsing it. */

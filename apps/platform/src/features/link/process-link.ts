@@ -1,20 +1,15 @@
-import { isTransient, type LeaseView } from '@corral/api';
 import {
   type FollowDto,
-  type HeartbeatDto,
   LINK_WAIT_MS,
   type LinkAnswer,
   type LinkError,
   type LinkIgnoredFields,
-  type LinkLeaseError,
   type LinkMessageDto,
 } from '@corral/api/internal';
 import { isSameJson } from '@corral/primitives';
 import type { Caller, Requester } from '@corral/serving';
-import type { HostClock } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
-import { problemOf } from '../../core/errors/problem-of.js';
 import type { OpenStream, OpenStreams } from '../../core/limits/open-streams.js';
 import { SHARED_BYTES_MIN } from '../../core/limits/unread-bytes.js';
 import { type Call, JsonPieces } from '../../core/operations/call.js';
@@ -22,8 +17,10 @@ import type { InstanceLeases } from '../registry/instance-leases.js';
 import type { TrafficReports } from '../registry/traffic/traffic-reports.js';
 import type { BytesInFlight } from './bytes-in-flight.js';
 import type { FollowKinds } from './follow-kinds.js';
+import { LinkAbsence } from './link-absence.js';
 import type { LinkContext } from './link-context.js';
 import { LinkFollow } from './link-follow.js';
+import { LinkLeases } from './link-leases.js';
 import type { Resumable, ResumeQueue } from './resume-queue.js';
 
 /** News waits at most this long for the other parts of its message, so that one answer usually has everything. In a crowd, it waits for them all. */
@@ -40,7 +37,18 @@ const FOLLOWS_PER_STREAM = 16;
 /** An answer takes no further watch's events beyond this size. They are news for the next message. */
 const ANSWER_BYTES_MAX = 1024 * 1024;
 
-type Answer = Buffer | JsonPieces | LinkAnswer;
+/** The JSON of an answer. */
+export type Answer = JsonPieces | string;
+
+/** Takes the answer to a message to its process. A socket has one reply for all its messages. */
+export interface Reply {
+  resolve(answer: Answer, sequence: number): void;
+  reject(error: Error): void;
+  /** Repeats the last answer without its events. Only a socket has this method. */
+  repeat?(sequence: number): void;
+  /** Called when the link has ended, or continues on another connection. Only a socket has this method. */
+  release?(reason?: Error): void;
+}
 
 export interface LinkDependencies {
   readonly ensemble: Ensemble;
@@ -58,10 +66,12 @@ interface HeldMessage {
   readonly call: Call;
   readonly leases: LinkLeases;
   readonly isUrgent: boolean;
+  readonly sequence: number;
+  readonly reply: Reply;
+  /** Whether the message repeats one whose answer left nothing stale, refused or pending, and renews its leases with the same result. */
+  readonly repeatsSettled: boolean;
   dueAtMs: number;
   timer: unknown;
-  resolve(answer: Answer): void;
-  reject(error: Error): void;
 }
 
 /** What this platform remembers of one process. It holds at most one message, and decides when to answer it. */
@@ -85,6 +95,9 @@ export class ProcessLink implements LinkContext, Resumable {
   #answered: LinkState | undefined;
   #lastLeases: LinkLeases | undefined;
   #wasCurrent = true;
+  /** The reply of the last message, and whether its answer left nothing stale, refused or pending. */
+  #reply: Reply | undefined;
+  #isSettled = false;
 
   constructor(dependencies: LinkDependencies, { address, caller }: Requester, onClose: () => void) {
     this.caller = caller;
@@ -101,7 +114,7 @@ export class ProcessLink implements LinkContext, Resumable {
     return this.#held !== undefined;
   }
 
-  get #sequence(): number {
+  get sequence(): number {
     return this.lastMessage?.sequence ?? -Infinity;
   }
 
@@ -109,31 +122,57 @@ export class ProcessLink implements LinkContext, Resumable {
     return caller === this.caller || isDeepStrictEqual(caller, this.caller);
   }
 
-  exchange(message: LinkMessageDto, call: Call): Promise<Answer> {
+  exchange(message: LinkMessageDto, call: Call): Promise<Buffer | JsonPieces> {
+    return new Promise((resolve, reject) =>
+      this.hold(message, call, {
+        resolve: (answer) => resolve(typeof answer === 'string' ? Buffer.from(answer) : answer),
+        reject,
+      }),
+    );
+  }
+
+  /** `isRepeated` says that the message differs from the last one of this reply only in its sequence number. */
+  hold(message: LinkMessageDto, call: Call, reply: Reply, isRepeated = false): void {
     const { instances = [], isUrgent = false, sequence, waitMs = LINK_WAIT_MS } = message;
-    if (sequence < this.#sequence) return Promise.resolve(this.#noNews());
-    this.#letGo()?.resolve(this.#noNews());
+    if (sequence < this.sequence) {
+      reply.resolve(this.#noNews(), sequence);
+      return reply.release?.();
+    }
+    this.#dismiss();
     this.absence.end();
+    if (reply !== this.#reply) this.#changeReply(call, reply);
     const leases = new LinkLeases(this, this.#dependencies, call, instances, this.#lastLeases);
+    const repeatsSettled =
+      isRepeated && this.#isSettled && sequence === this.sequence + 1 && leases.isSameAs(this.#lastLeases);
+    this.#isSettled = false;
     this.#lastLeases = leases;
-    return new Promise((resolve, reject) => {
-      const held = (this.#held = { call, leases, isUrgent, dueAtMs: Infinity, timer: undefined, resolve, reject });
-      call.onHangUp?.(() => {
-        if (this.#held !== held) return;
-        for (const { reports } of this.#follows.values()) reports.noteAbsence(sequence, 'ended');
-        this.close();
-      });
-      const pastTickMs = (this.ensemble.clock.nowMs() + waitMs) % TICK.everyMs;
-      this.#answerWithin(waitMs < TICK.waitMsMin ? waitMs : Math.ceil(waitMs - pastTickMs));
-      try {
-        this.#take(message, call);
-        this.lastMessage = message;
-        if (!this.ensemble.isConnected) this.#dependencies.queue.add(this);
-        this.#check();
-      } catch (error) {
-        this.close(error as Error);
-      }
+    this.#held = { call, leases, isUrgent, sequence, reply, repeatsSettled, dueAtMs: Infinity, timer: undefined };
+    const pastTickMs = (this.ensemble.clock.nowMs() + waitMs) % TICK.everyMs;
+    this.#answerWithin(waitMs < TICK.waitMsMin ? waitMs : Math.ceil(waitMs - pastTickMs));
+    try {
+      this.#take(message, call);
+      this.lastMessage = message;
+      if (!this.ensemble.isConnected) this.#dependencies.queue.add(this);
+      this.#check();
+    } catch (error) {
+      this.close(error as Error);
+    }
+  }
+
+  #changeReply(call: Call, reply: Reply): void {
+    this.#reply?.release?.();
+    this.#reply = reply;
+    this.#isSettled = false;
+    call.onHangUp?.(() => {
+      if (this.#held?.reply !== reply) return;
+      for (const follow of this.#follows.values()) follow.noteAbsence(this.sequence, 'ended');
+      this.close();
     });
+  }
+
+  #dismiss(): void {
+    const held = this.#letGo();
+    held?.reply.resolve(this.#noNews(), held.sequence);
   }
 
   async resume(isSynced: Promise<boolean>): Promise<void> {
@@ -148,8 +187,9 @@ export class ProcessLink implements LinkContext, Resumable {
   };
 
   readonly close = (reason?: Error): void => {
-    if (reason === undefined) this.#letGo()?.resolve(this.#noNews());
-    else this.#letGo()?.reject(reason);
+    if (reason === undefined) this.#dismiss();
+    else this.#letGo()?.reply.reject(reason);
+    this.#reply?.release?.(reason);
     this.absence.cancel();
     this.#dependencies.queue.remove(this);
     this.#dependencies.inFlight.leave(this.#check);
@@ -166,7 +206,7 @@ export class ProcessLink implements LinkContext, Resumable {
       const follow = this.#follows.get(wanted.key) ?? new LinkFollow(this, wanted);
       this.#follows.set(wanted.key, follow);
       follow.take(wanted, isCrowded && POSTPONED.kinds.includes(wanted.kind));
-      follow.reports.take(wanted, call, sequence, sequence > this.#sequence + 1);
+      follow.reports.take(wanted, call, sequence, sequence > this.sequence + 1);
     }
   }
 
@@ -177,7 +217,7 @@ export class ProcessLink implements LinkContext, Resumable {
     const byKey = new Map(follows.map((wanted) => [wanted.key, wanted]));
     for (const [key, follow] of this.#follows) {
       if (follow.standsFor(byKey.get(key))) continue;
-      follow.reports.noteAbsence(sequence, 'ended');
+      follow.noteAbsence(sequence, 'ended');
       follow.close();
       this.#follows.delete(key);
     }
@@ -198,6 +238,7 @@ export class ProcessLink implements LinkContext, Resumable {
   #answerIfDue(): void {
     if (this.#held === undefined) return;
     const { isUrgent, leases } = this.#held;
+    if (!isUrgent && this.#isCalm(this.#held)) return;
     const { isConnected } = this.ensemble;
     const follows = [...this.#follows.values()];
     if (isConnected && follows.some((each) => each.isWaiting)) this.#dependencies.queue.add(this);
@@ -208,6 +249,16 @@ export class ProcessLink implements LinkContext, Resumable {
     if (leases.isWorking || follows.some((each) => each.isWorking)) {
       if (hasNews && !this.#dependencies.queue.isCrowded) this.#answerWithin(GATHER_MS);
     } else if (hasNews || isUrgent || !isSameJson(this.#answered, this.#stateWith(leases))) this.#answer();
+  }
+
+  /** Whether the answer to the message would be the last one again. */
+  #isCalm({ repeatsSettled }: HeldMessage): boolean {
+    return repeatsSettled && this.#isAtRest();
+  }
+
+  #isAtRest(): boolean {
+    for (const follow of this.#follows.values()) if (!follow.isAtRest) return false;
+    return this.ensemble.isConnected;
   }
 
   #answerWithin(delayMs: number): void {
@@ -229,10 +280,14 @@ export class ProcessLink implements LinkContext, Resumable {
 
   readonly #answer = (): void => {
     try {
-      const answer = this.#compose(this.#held!);
-      const held = this.#letGo()!;
-      this.absence.begin(held.call, this.#sequence);
-      held.resolve(answer);
+      const held = this.#held!;
+      const isCalm = this.#isCalm(held);
+      this.#isSettled = isCalm || (held.leases.isSettled && this.#isAtRest());
+      const answer = isCalm ? undefined : this.#compose(held);
+      this.#letGo();
+      this.absence.begin(held.call, held.sequence);
+      if (answer === undefined) held.reply.repeat!(held.sequence);
+      else held.reply.resolve(answer, held.sequence);
     } catch (error) {
       this.close(error as Error);
     }
@@ -267,10 +322,10 @@ export class ProcessLink implements LinkContext, Resumable {
     const { renewed, stale } = (this.#answered = this.#stateWith(leases));
     const state = `"stale":${stale},"renewed":[${renewed.join()}]`;
     this.#wasCurrent = isConnected;
-    const last = Buffer.from(`${text}],${state},${JSON.stringify(outcomes).slice(1)}`);
+    const last = `${text}],${state},${JSON.stringify(outcomes).slice(1)}`;
     if (sizeBytes < SHARED_BYTES_MIN) return last;
     this.#dependencies.inFlight.leave(this.#check);
-    return new JsonPieces([...pieces, last], this.#dependencies.inFlight.add(sizeBytes));
+    return new JsonPieces([...pieces, Buffer.from(last)], this.#dependencies.inFlight.add(sizeBytes));
   }
 
   /** The result is a copy, because a renewal that ends after the answer is news for the next message. */
@@ -282,110 +337,17 @@ export class ProcessLink implements LinkContext, Resumable {
     return [...this.#follows.keys()].filter((key) => this.#follows.get(key)!.isStale);
   }
 
-  #noNews(): LinkAnswer {
+  #noNews(): string {
     const isCurrent = this.ensemble.isConnected;
-    return { isCurrent, renewed: [], gone: [], events: [], stale: this.#staleKeys(), reported: [], errors: [] };
-  }
-}
-
-/** The watches stay open for this long after an answer, because a proxy may give the next messages to other platforms. */
-const LINGER_MS = 20_000;
-/** A process that ends between two messages closes only its connection. After this time, drains then give it their fixed wait. */
-const SILENCE_MS = 5000;
-
-/** Decides what becomes of a link between an answer and the next message. */
-class LinkAbsence {
-  /** If watches have ended because no further message came, this returns how long they have waited for one. */
-  readonly absentMs = (): number => this.#absentMs;
-  #absentMs = 0;
-  #timer: unknown;
-
-  constructor(
-    private readonly clock: HostClock,
-    private readonly follows: Map<string, LinkFollow>,
-    private readonly closeLink: () => void,
-  ) {}
-
-  /** `call` has carried the message with this sequence number, and has just been answered. */
-  begin(call: Call, sequence: number): void {
-    this.#timer = this.clock.background.setTimeout(() => this.#doubt(call, sequence), SILENCE_MS);
-  }
-
-  end(): void {
-    this.#absentMs = 0;
-    this.cancel();
-  }
-
-  cancel(): void {
-    this.clock.clearTimeout(this.#timer);
-    this.#timer = undefined;
-  }
-
-  #doubt(call: Call, sequence: number): void {
-    const reports = [...this.follows.values()].map((follow) => follow.reports);
-    if (call.isGone === true) for (const each of reports) each.noteAbsence(sequence, 'silent');
-    const isFrozen = reports.some(({ isCaller }) => isCaller) ? call.keepConnection?.() : undefined;
-    this.#timer = this.clock.background.setTimeout(() => this.#expire(isFrozen), LINGER_MS - SILENCE_MS);
-  }
-
-  /** A frozen process stays a caller, because its program may go on calling, as nginx does under a frozen `corral run`. */
-  #expire(isFrozen: (() => boolean) | undefined): void {
-    this.#absentMs = LINGER_MS;
-    if (isFrozen?.() !== true) return this.closeLink();
-    for (const [key, follow] of this.follows) {
-      if (follow.reports.isCaller) continue;
-      follow.close();
-      this.follows.delete(key);
-    }
-    this.#timer = this.clock.background.setTimeout(() => this.#expire(isFrozen), SILENCE_MS);
-  }
-}
-
-/** The renewals of one message. They begin when it arrives, before any queue, and nearly all end at once. */
-class LinkLeases {
-  /** The views of the renewed leases, as JSON. */
-  readonly renewed: string[] = [];
-  readonly gone: LinkLeaseError[] = [];
-  readonly #views: LeaseView[] = [];
-  #openCount = 0;
-
-  /** The texts of `previous` are reused for the leases that have not changed. */
-  constructor(
-    link: LinkContext,
-    { leases, traffic }: { readonly leases: InstanceLeases; readonly traffic: TrafficReports },
-    call: Call,
-    instances: readonly HeartbeatDto[],
-    previous: LinkLeases | undefined,
-  ) {
-    const succeed = (result: unknown): void => {
-      const [plain, index] = [result as LeaseView, this.#views.length];
-      const isWanted = traffic.isWanted(plain.instance.service, plain.instance.id);
-      const view = isWanted ? { ...plain, lease: { ...plain.lease, wantsTraffic: true } } : plain;
-      const isSame = previous !== undefined && isSameJson(previous.#views[index], view);
-      this.#views.push(isSame ? previous.#views[index]! : view);
-      this.renewed.push(isSame ? previous.renewed[index]! : JSON.stringify(view));
-    };
-    const finish = (): void => {
-      if ((this.#openCount -= 1) === 0) link.changed();
-    };
-    for (const instance of instances) {
-      const fail = (error: unknown): void => {
-        const { id, service } = instance;
-        if (!isTransient(problemOf(error))) this.gone.push({ service, id, problem: link.kinds.refuse(call, error) });
-      };
-      try {
-        const view = leases.start(call, 'heartbeat', instance);
-        if (view instanceof Promise) {
-          this.#openCount += 1;
-          void view.then(succeed, fail).then(finish);
-        } else succeed(view);
-      } catch (error) {
-        fail(error);
-      }
-    }
-  }
-
-  get isWorking(): boolean {
-    return this.#openCount > 0;
+    const stale = this.#staleKeys();
+    return JSON.stringify({
+      isCurrent,
+      renewed: [],
+      gone: [],
+      events: [],
+      stale,
+      reported: [],
+      errors: [],
+    } satisfies LinkAnswer);
   }
 }

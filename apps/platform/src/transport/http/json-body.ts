@@ -30,7 +30,8 @@ export function readJsonBodies(server: FastifyInstance): void {
   });
 }
 
-function parseJson(text: string): unknown {
+/** @throws ProblemError */
+export function parseJson(text: string): unknown {
   checkJsonSize(text);
   try {
     return JSON.parse(text);

@@ -1,7 +1,9 @@
 /** The preferences (RFC 7240) that Corral's clients send. A client that sends none is not affected. */
 import { ProblemError } from '@corral/api';
 import { type Ensemble, UNREACHABLE } from '../../core/ensemble/ensemble.js';
-import type { HttpReply } from './exchange.js';
+import type { HttpReply, HttpRequest } from './exchange.js';
+
+type Requested = { readonly request: Pick<HttpRequest, 'headers'> };
 
 export const CURRENT = 'corral-current';
 const PROGRESS = 'corral-progress';
@@ -10,11 +12,11 @@ const PROGRESS_MS = 5_000;
 /** The responses whose head has been sent before their outcome is known. */
 const deferred = new WeakSet<object>();
 
-export const prefers = ({ request }: HttpReply, preference: string): boolean =>
+export const prefers = ({ request }: Requested, preference: string): boolean =>
   request.headers['prefer']?.includes(preference) === true;
 
 /** Refuses a request before it has run, so that its client can repeat even a write at another platform. @throws ProblemError */
-export function checkCurrent(reply: HttpReply, ensemble: Pick<Ensemble, 'isCutOff'>): void {
+export function checkCurrent(reply: Requested, ensemble: Pick<Ensemble, 'isCutOff'>): void {
   if (!ensemble.isCutOff || !prefers(reply, CURRENT)) return;
   throw new ProblemError('ensemble-away', `${UNREACHABLE}; try another platform`, {
     headers: { 'Preference-Applied': CURRENT, 'Retry-After': '1' },

@@ -1,6 +1,13 @@
 import type { Writable } from 'node:stream';
 import { type Connection, SHARED_BYTES_MIN, type UnreadBytes } from '../../core/limits/unread-bytes.js';
 
+/** The part of a `Writable` that takes the slices. */
+interface SliceStream {
+  readonly writableNeedDrain: boolean;
+  write(slice: Buffer | string, done?: (error?: Error | null) => void): boolean;
+  once(event: 'drain', listener: () => void): unknown;
+}
+
 /**
  * Writes large, shared buffers one slice at a time. TLS encrypts all that it is given at once, so a whole buffer would take a copy for each
  * connection. Whatever is written meanwhile keeps its order.
@@ -12,7 +19,7 @@ export class SlicedSink {
   readonly #onEmpty: (() => void)[] = [];
 
   constructor(
-    private readonly stream: Writable,
+    private readonly stream: SliceStream,
     private readonly connection: Connection,
     private readonly unread: Pick<UnreadBytes, 'hold' | 'release'>,
   ) {}

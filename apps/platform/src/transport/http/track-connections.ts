@@ -31,6 +31,9 @@ export function trackConnections(server: Server, connectionsMax: number, connect
       if (response?.headersSent === false) askToMove(response);
     });
   });
+  // A WebSocket is a request that never ends. Only a server with a listener of its own may have this one, or it would serve no upgrade.
+  if (server.listenerCount('upgrade') > 0)
+    server.prependListener('upgrade', ({ socket }: IncomingMessage) => room.requestBegan(socket));
   // Before Fastify's listener, which may answer at once.
   server.prependListener('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
     room.requestBegan(socket);

@@ -4,7 +4,7 @@ import type { UnreadBytes } from '../../core/limits/unread-bytes.js';
 import type { HttpReply, HttpRequest } from './exchange.js';
 
 /** Requests of one connection that may be under way. HTTP/1.1 answers them in order, so hardly any client sends one before it has the last answer. */
-const PIPELINED_MAX = 4;
+export const PIPELINED_MAX = 4;
 
 /** The number of connections bounds what shorter answers take. */
 export const COUNTED_BYTES_MIN = 1_024;

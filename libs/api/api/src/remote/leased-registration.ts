@@ -98,6 +98,9 @@ export class LeasedRegistration implements Registration {
           () => (reporting = undefined),
         );
       },
+      // The listeners are told only if the lease had seemed to be over.
+      onConfirmed: (sentAtMs) =>
+        void (this.isRegistered ? (this.#renewedAtMs = sentAtMs) : this.#setView(this.#view, sentAtMs)),
       onError: (error) => {
         if (this.#connection.reachability.isOutage(error)) return tell(error);
         recovering ??= this.#recover()

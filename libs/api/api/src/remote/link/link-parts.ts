@@ -5,6 +5,7 @@ import type { HeartbeatDto } from '../../contract/registry/leases.js';
 import type { LeaseView } from '../../contract/registry/responses.js';
 import type { Connection } from '../connection.js';
 
+const NO_EVENTS: readonly LinkEvent[] = [];
 const REFUSED_PAUSE = { minMs: 500, maxMs: 4000 };
 
 /** An instance whose lease the link renews. */
@@ -12,6 +13,8 @@ export interface LeaseHolder {
   view(): LeaseView;
   /** Called unless the view has changed since the message was sent, because such a change is newer. */
   onRenewed(view: LeaseView, sentAtMs: number): void;
+  /** Called instead of `onRenewed` if the platform has repeated its answer, so that the view is the same. */
+  onConfirmed(sentAtMs: number): void;
   onError(error: Error): void;
 }
 
@@ -32,6 +35,10 @@ export interface SentPart {
   readonly follow?: FollowDto;
   readonly isUrgent?: boolean;
   receive(answer: LinkAnswer): void;
+  /** Whether the part has taken the last answer in full, and would send the same again. */
+  isUnchanged(): boolean;
+  /** Takes the repetition of that answer. The message is then repeated at `nowMs`. */
+  confirm(nowMs: number): void;
 }
 
 const errorOf = ({ detail, errors, type }: LinkProblem): ProblemError =>
@@ -84,6 +91,9 @@ export abstract class LinkPart {
 }
 
 export class LeasePart extends LinkPart {
+  /** The view in the last answer, if the holder was given it. */
+  #renewed: LeaseView | undefined;
+
   constructor(
     connection: Connection,
     changed: () => void,
@@ -98,11 +108,13 @@ export class LeasePart extends LinkPart {
 
   send(): SentPart | undefined {
     if (this.isPaused) return undefined;
-    const [sent, sentAtMs] = [this.holder.view(), this.connection.clock.nowMs()];
+    const sent = this.holder.view();
+    let sentAtMs = this.connection.clock.nowMs();
     const [{ id, service }, { leaseId }] = [sent.instance, sent.lease];
     const receive = ({ gone, isCurrent, renewed }: LinkAnswer): void => {
+      this.#renewed = undefined;
       if (this.holder.view() !== sent) return;
-      const view = renewed.find(({ lease }) => lease.leaseId === leaseId);
+      const view = (this.#renewed = renewed.find(({ lease }) => lease.leaseId === leaseId));
       const problem = gone.find((each) => each.service === service && each.id === id)?.problem;
       if (view !== undefined) {
         this.noteSuccess();
@@ -112,7 +124,14 @@ export class LeasePart extends LinkPart {
         this.fail(errorOf(problem));
       } else if (!isCurrent) this.fail(new ProblemError('ensemble-away', 'the platform cannot reach the ensemble'));
     };
-    return { instance: { service, id, leaseId }, receive };
+    // A holder reports its traffic after each answer that asks for it.
+    const isUnchanged = (): boolean =>
+      this.#renewed === sent && this.holder.view() === sent && sent.lease.wantsTraffic !== true;
+    const confirm = (nowMs: number): void => {
+      this.holder.onConfirmed(sentAtMs);
+      sentAtMs = nowMs;
+    };
+    return { instance: { service, id, leaseId }, receive, isUnchanged, confirm };
   }
 
   fail(error: Error): void {
@@ -157,6 +176,8 @@ export class FollowPart extends LinkPart {
       follow: { key: this.key, kind, request, caller, revision: this.#revision, report, isReported },
       isUrgent: report !== undefined && this.isReporting,
       receive: (answer) => this.#receive(answer, report),
+      isUnchanged: () => this.#revision !== undefined,
+      confirm: () => this.follower.onAnswer(NO_EVENTS, false),
     };
   }
 

@@ -37,7 +37,13 @@ it.each([
         resolve(ANSWER);
       }, body.waitMs + lateMs);
     });
-  const connection = { clock, request, random: () => 0.5, reachability: new Reachability() };
+  const connection = {
+    clock,
+    request,
+    platform: { sockets: { load: () => Promise.reject(new Error('no sockets')) } },
+    random: () => 0.5,
+    reachability: new Reachability(),
+  };
   const end = new AbortController();
   const follower = { kind: 'service' as const, request: {}, onAnswer: () => undefined, onError: () => undefined };
   Link.of(connection as unknown as Connection).follow(follower, end.signal);

@@ -1,21 +1,23 @@
 /**
- * The process's side of the link: one long poll that renews its instances, carries its reports, and brings the news of all that it follows.
+ * The process's side of the link: one exchange after another that renews its instances, carries its reports, and brings the news of all that it follows.
  * Each message has the whole state, so a lost answer or another platform needs no recovery, only the next message.
  *
  * The invariant is that one exchange counts at a time. A message that only waits may be replaced, and its answer is then ignored. An urgent
  * one is never replaced, so that two acknowledgements cannot overtake each other at two platforms.
  *
- * `link-parts.ts` has the state of each lease and watch, and `LinkTiming` the timeouts. Nothing here grants or extends a lock.
+ * `link-parts.ts` has the state of each lease and watch, `link-timing.ts` the timeouts, and `link-carrier.ts` chooses between a WebSocket
+ * and a long poll. Nothing here grants or extends a lock.
  */
 import { uuidFrom } from '@corral/client/internal';
-import { PlatformUnreachableError } from '@corral/platform-client';
-import { backoffMs, isSameJson, jitteredMs } from '@corral/primitives';
+import { isSameJson } from '@corral/primitives';
 import { onAbort } from '@corral/timing';
 import { setMaxListeners } from 'node:events';
 import { LINK, LINK_WAIT_MS, type LinkAnswer, type LinkMessageDto } from '../../contract/processes/link.js';
 import type { Connection } from '../connection.js';
 import { routesOf } from '../routes.js';
+import { LinkCarrier } from './link-carrier.js';
 import { type Follower, FollowPart, type LeaseHolder, LeasePart, type LinkPart, type SentPart } from './link-parts.js';
+import { LATE_MS, LinkTiming } from './link-timing.js';
 
 /** After a release, the next message waits this long for the acknowledgement, because replacing a message takes a second connection. */
 const APPLY_MS = 50;
@@ -33,6 +35,7 @@ export class Link {
   readonly #process: string;
   readonly #parts = new Set<LinkPart>();
   readonly #timing = new LinkTiming();
+  readonly #carrier: LinkCarrier;
   /** This aborts the requests when the last part has ended. It is absent while there is no part. */
   #running: AbortController | undefined;
   /** The link's own requests and timers let the process exit. One timer keeps it alive while any of these parts lasts. */
@@ -44,6 +47,8 @@ export class Link {
   #rest = { fields: {}, text: '' };
   /** Whether something has changed since the last message. */
   #hasNews = false;
+  /** Whether a part was added or removed since the last message, which need not be replaced for that. */
+  #hasOtherParts = false;
   #wake: (() => void) | undefined;
   /** These callers of `flush` wait for an exchange that has yet to begin. */
   #flushes: (() => void)[] = [];
@@ -56,6 +61,7 @@ export class Link {
   private constructor(connection: Connection) {
     this.#connection = connection;
     this.#process = uuidFrom(connection.random);
+    this.#carrier = new LinkCarrier(connection);
   }
 
   get isRunning(): boolean {
@@ -88,15 +94,18 @@ export class Link {
   #add(part: LinkPart, signal: AbortSignal, isBackground = false): void {
     if (signal.aborted) return;
     this.#parts.add(part);
+    this.#hasOtherParts = true;
     if (!isBackground && this.#foreground.add(part).size === 1)
       this.#letExit = this.#connection.clock.every(KEEP_ALIVE_MS, () => undefined);
     onAbort(signal, () => {
       if (this.#foreground.delete(part) && this.#foreground.size === 0) this.#letExit?.();
       part.endPause();
       this.#parts.delete(part);
+      this.#hasOtherParts = true;
       if (this.#parts.size > 0) return;
       this.#running?.abort();
       this.#running = undefined;
+      this.#carrier.stop();
       this.#connection.reachability.noteDoubt();
       this.#changed();
       for (const resolve of this.#flushes.splice(0)) resolve();
@@ -114,6 +123,7 @@ export class Link {
     const sleep = (ms: number): Promise<void> => clock.background.sleep(ms, signal).catch(() => undefined);
     // Each replaced message listens to the signal until its platform answers.
     setMaxListeners(0, signal);
+    this.#carrier.start();
     let inheritedDeadlineMs: number | undefined;
     for (let spentUntilMs = -Infinity; ;) {
       spentUntilMs = Math.max(spentUntilMs, clock.nowMs() - BURST.count * BURST.gapMs) + BURST.gapMs;
@@ -122,17 +132,33 @@ export class Link {
       if (signal.aborted) return;
       const intervalMs = Math.min(LINK_WAIT_MS, ...[...this.#parts].map((part) => part.intervalMs));
       try {
+        const opening = this.#openSocket(intervalMs, signal);
+        if (opening !== undefined) await opening;
+        if (signal.aborted) return;
         inheritedDeadlineMs = await this.#exchange(intervalMs, inheritedDeadlineMs, signal);
       } catch (error) {
         if (signal.aborted) return;
         inheritedDeadlineMs = undefined;
         for (const part of [...this.#parts]) part.fail(error as Error);
-        await sleep(this.#timing.noteFailure(error as Error, intervalMs, random()));
+        await sleep(Math.min(this.#timing.noteFailure(error as Error, intervalMs, random()), this.#carrier.pauseMsMax));
       }
     }
   }
 
-  /** Sends one message. If that is to be replaced, it resolves with its deadline, so that reports cannot hide a platform that hangs. */
+  /** A failure counts as that of an exchange. */
+  #openSocket(intervalMs: number, signal: AbortSignal): Promise<void> | undefined {
+    const { timeoutMs } = this.#timing.limits(intervalMs, false);
+    return this.#carrier
+      .prepare(timeoutMs, () => this.#hasNews, signal)
+      ?.catch((error: unknown) => {
+        if (signal.aborted) return;
+        this.#hasNews = false;
+        for (const resolve of this.#flushes.splice(0)) resolve();
+        throw error;
+      });
+  }
+
+  /** Sends one message, and repeats it while the link is calm. If that is to be replaced, it resolves with its deadline, so that reports cannot hide a platform that hangs. */
   async #exchange(
     intervalMs: number,
     inheritedMs: number | undefined,
@@ -148,24 +174,56 @@ export class Link {
     const { timeoutMs: usualMs, waitMs } = this.#timing.limits(intervalMs, isUrgent);
     const leftMs = Math.max(waitMs + ANSWER_MS_MIN, Math.ceil((inheritedMs ?? Infinity) - clock.nowMs()));
     const timeoutMs = Math.min(usualMs, leftMs);
-    const sentAtMs = clock.nowMs();
-    const { bodyText, message } = this.#messageOf(parts, waitMs, isUrgent);
+    let sentAtMs = clock.nowMs();
+    const message = this.#messageOf(parts, waitMs, isUrgent);
     const isWanted = (): boolean => message.sequence === this.#sequence;
     // An acknowledgement is hung up on at its timeout, because a platform that wakes up must not store it over a newer one.
     const onLateAnswer = acknowledges ? undefined : (): void => this.#timing.noteLateAnswer();
     let dueAtMs = Infinity;
-    const cancelTimer = clock.background.after(waitMs + LATE_MS, () => (dueAtMs = clock.nowMs()));
-    const answer = await new Promise<LinkAnswer | void>((resolve, reject) => {
-      this.#hasNews = false;
+    const noteDue = (): void => void (dueAtMs = clock.nowMs());
+    let lateTimer = clock.background.setTimeout(noteDue, waitMs + LATE_MS);
+    const onRepeat = (): number | undefined => {
+      if (isUrgent || dueAtMs !== Infinity || sent.size > parts.length || !this.#mayRepeat(parts)) return undefined;
+      sentAtMs = clock.nowMs();
+      this.#connection.reachability.noteAnswer();
+      for (const part of parts) part.confirm(sentAtMs);
+      clock.clearTimeout(lateTimer);
+      lateTimer = clock.background.setTimeout(noteDue, waitMs + LATE_MS);
+      return (message.sequence = ++this.#sequence);
+    };
+    const answer = await new Promise<LinkAnswer | 'interrupted' | void>((resolve, reject) => {
+      this.#hasNews = this.#hasOtherParts = false;
       this.#wake = isUrgent ? undefined : resolve;
-      routesOf(this.#connection, LINK)
-        .exchange(message, { bodyText, signal, timeoutMs, isWanted, onLateAnswer, isBackground: true })
-        .then(resolve, reject);
+      const poll = (): void => {
+        const options = {
+          bodyText: this.#textOf(message),
+          signal,
+          timeoutMs,
+          isWanted,
+          onLateAnswer,
+          isBackground: true,
+        };
+        routesOf(this.#connection, LINK).exchange(message, options).then(resolve, reject);
+      };
+      const onInterrupted = (): void => {
+        if (!signal.aborted) this.#flushes.push(...flushes.splice(0));
+        resolve('interrupted');
+      };
+      const callbacks = { onLateAnswer, onRepeat, onInterrupted, poll, resolve, reject };
+      this.#carrier.send({
+        sequence: message.sequence,
+        text: this.#textOf(message),
+        content: this.#rest,
+        timeoutMs,
+        ...callbacks,
+      });
     }).finally(() => {
-      cancelTimer();
+      clock.clearTimeout(lateTimer);
       flushes.forEach((resolve) => resolve());
     });
     if (answer === undefined) return sentAtMs + timeoutMs;
+    if (answer === 'interrupted') return undefined;
+    this.#carrier.noteAnswer(answer);
     this.#connection.reachability.noteAnswer(!answer.isCurrent);
     this.#timing.noteAnswer(answer.isCurrent, answer.stale.length > answer.errors.length, clock.nowMs() - dueAtMs);
     for (const [part, each] of sent) if (this.#parts.has(part)) each?.receive(answer);
@@ -173,18 +231,21 @@ export class Link {
     return undefined;
   }
 
-  /** The process and the sequence number come first, because a platform recognizes a repeated message by the bytes after them. */
-  #messageOf(
-    parts: readonly SentPart[],
-    waitMs: number,
-    isUrgent: boolean,
-  ): { readonly bodyText: string; readonly message: LinkMessageDto } {
+  #mayRepeat(parts: readonly SentPart[]): boolean {
+    const hasChanged = this.#hasNews || this.#hasOtherParts;
+    return !hasChanged && this.#timing.isSteady && parts.every((part) => part.isUnchanged());
+  }
+
+  #messageOf(parts: readonly SentPart[], waitMs: number, isUrgent: boolean): LinkMessageDto & { sequence: number } {
     const instances = parts.flatMap((part) => part.instance ?? []);
     const fields = { waitMs, isUrgent, instances, follows: parts.flatMap((part) => part.follow ?? []) };
     if (!isSameJson(this.#rest.fields, fields)) this.#rest = { fields, text: JSON.stringify(fields).slice(1) };
-    const [process, sequence] = [this.#process, ++this.#sequence];
-    const bodyText = `{"process":"${process}","sequence":${sequence},${this.#rest.text}`;
-    return { bodyText, message: { process, sequence, ...(this.#rest.fields as typeof fields) } };
+    return { process: this.#process, sequence: ++this.#sequence, ...(this.#rest.fields as typeof fields) };
+  }
+
+  /** The process and the sequence number come first, because a platform recognizes a repeated poll by the bytes after them. */
+  #textOf({ process, sequence }: LinkMessageDto): string {
+    return `{"process":"${process}","sequence":${sequence},${this.#rest.text}`;
   }
 
   async #awaitNews(waitMs: number): Promise<void> {
@@ -192,77 +253,5 @@ export class Link {
     let cancel!: () => void;
     await new Promise<void>((resolve) => (cancel = this.#connection.clock.after(waitMs, (this.#wake = resolve))));
     cancel();
-  }
-}
-
-/** A platform may hold an urgent message for this long. A process whose platform has lost the ensemble looks for another as often. */
-const SHORT_WAIT_MS = 2000;
-/** One wait and one timeout take 2.6 of the three intervals of a lease, which leaves time to reach another platform. */
-const INTERVALS_UNTIL_TIMEOUT = 2.6;
-/** One URL is usually a load balancer. If one platform hangs behind it, only quick attempts find another within a lease's time. */
-const QUICK = { attempts: 4, waitMs: 500, timeoutMs: 1500 };
-/** So many messages after such a hang wait only briefly, because the balancer may choose that platform again. */
-const WARY_MESSAGES = 30;
-/**
- * An answer is late if it is still missing this long after a timer, which is set for this long after the wait. A process whose event loop
- * is blocked reads the answer right after that timer, so it does not take its own pauses for an overload, and outwait its lease.
- */
-const LATE_MS = 250;
-const PAUSE = { minMs: 250, maxMs: 2000 };
-
-interface ExchangeLimits {
-  readonly waitMs: number;
-  readonly timeoutMs: number;
-}
-
-/** The waits, the timeout and the pause of a link, which depend on how its last exchanges ended. */
-class LinkTiming {
-  #failureCount = 0;
-  /** The timeout is doubled after a failure and while answers are late, because a new connection would add to an overload. */
-  #isPatient = false;
-  /** Whether a message that had timed out was answered after all, since the last answer in time. */
-  #isSlow = false;
-  #isCurrent = true;
-  #waryCount = 0;
-
-  get isFailing(): boolean {
-    return this.#failureCount > 0;
-  }
-
-  /** `intervalMs` is the shortest time between two renewals that a lease requires, and at most `LINK_WAIT_MS`. */
-  limits(intervalMs: number, isUrgent: boolean): ExchangeLimits {
-    const waitMs = intervalMs < LINK_WAIT_MS ? Math.ceil(intervalMs / 2) : LINK_WAIT_MS;
-    const timeoutMs = Math.ceil(intervalMs * INTERVALS_UNTIL_TIMEOUT) - waitMs;
-    const shortMs = Math.min(waitMs, SHORT_WAIT_MS);
-    if (this.#isPatient) return { waitMs, timeoutMs: 2 * timeoutMs };
-    if (this.isFailing)
-      return { waitMs: Math.min(waitMs, QUICK.waitMs), timeoutMs: Math.min(timeoutMs, QUICK.timeoutMs) };
-    if (this.#waryCount > 0) return { waitMs: shortMs, timeoutMs: timeoutMs - waitMs + shortMs };
-    return { waitMs: isUrgent || !this.#isCurrent ? shortMs : waitMs, timeoutMs };
-  }
-
-  /** `isResuming` says that some watch of the process is not current yet. `lateMs` is the time since the timer of `LATE_MS`. */
-  noteAnswer(isCurrent: boolean, isResuming: boolean, lateMs: number): void {
-    this.#waryCount = this.isFailing && !this.#isPatient ? WARY_MESSAGES : this.#waryCount - 1;
-    this.#failureCount = 0;
-    this.#isCurrent = isCurrent;
-    this.#isPatient = (this.#isPatient && isResuming) || this.#isSlow || lateMs > LATE_MS;
-    this.#isSlow = false;
-  }
-
-  /** A platform that answers after the timeout is slow, and does not hang, so every quick attempt would time out too. */
-  noteLateAnswer(): void {
-    if (!this.isFailing || this.#isPatient) return;
-    this.#isSlow = this.#isPatient = true;
-    this.#failureCount = 0;
-  }
-
-  /** Returns the pause before the next attempt. */
-  noteFailure({ cause }: Error, intervalMs: number, random: number): number {
-    const mayHang = cause instanceof PlatformUnreachableError && cause.hasTimedOut && cause.failures.length === 1;
-    this.#isPatient ||= !mayHang || this.#failureCount >= QUICK.attempts;
-    const pauseMs = this.#isPatient ? backoffMs(this.#failureCount, PAUSE) : 0;
-    this.#failureCount += 1;
-    return jitteredMs(Math.min(pauseMs, intervalMs), random, 0.5, 1.5);
   }
 }
