@@ -14,6 +14,7 @@ import {
   type ProcessStep,
 } from '../options.js';
 import { CLUSTER_ROW_NAME, FLEET_ROW_NAME, PROCESSES_ROW_NAME } from '../rows.js';
+import { median } from '../statistics.js';
 import { type ClientRules, PRESENT_RULES, rulesOfCheckout } from './corral/client-rules.js';
 import { CorralCluster } from './corral/cluster.js';
 import { measureCounts } from './corral/counts.js';
@@ -23,7 +24,6 @@ import { EtcdCluster } from './etcd/cluster.js';
 import { measureEtcd } from './etcd/measure-etcd.js';
 import { type FleetLine, type FleetResults, type FleetSystem, show } from './fleet-table.js';
 import type { Measurement, Report } from './measurement.js';
-import { measureBareLink } from './processes/measure-bare-link.js';
 import { measureProcesses } from './processes/measure-processes.js';
 import { type Cluster, saveCompiledCode, type Server } from './server.js';
 
@@ -65,7 +65,8 @@ export async function measureFleet(options: BenchOptions, progress: Progress): P
   if (options.rows.includes(FLEET_ROW_NAME)) await addFleets(options, builds, results);
   const { processCount, rows, storms } = options;
   const steps = PROCESS_STEPS.filter((step) => step !== 'release' && (storms?.includes(step) ?? true));
-  if (rows.includes(PROCESSES_ROW_NAME)) {
+  if (rows.includes(PROCESSES_ROW_NAME)) notes.push(`The row "processes" has the medians of ${options.rounds} run(s).`);
+  for (let round = 0; round < options.rounds && rows.includes(PROCESSES_ROW_NAME); round += 1) {
     if (steps.length > 0) await addProcesses(options, builds, results, processCount ?? PROCESSES.plain, steps);
     const subscribers = Math.min(processCount ?? Infinity, PROCESSES.subscribers);
     if (storms?.includes('release') ?? true) await addProcesses(options, builds, results, subscribers, ['release']);
@@ -102,8 +103,6 @@ async function addProcesses(
       });
     });
   }
-  if (steps.includes('rest') && options.systems.includes('corral'))
-    await results.add(title, 'corral', (place) => measureBareLink({ ...place, node, nodeArguments, processes }));
   if (etcd === undefined) return;
   await results.add(title, 'etcd', async ({ directory, report }) => {
     const cluster = await EtcdCluster.start(etcd, directory);
@@ -207,6 +206,8 @@ function buildsOf({ baseline, systems }: BenchOptions, notes: string[]): Build[]
 class Results {
   readonly lines = new Map<string, FleetLine>();
   readonly failures: string[] = [];
+  /** The figures of all runs, by system and title. */
+  readonly #runs = new Map<string, Measurement[]>();
 
   constructor(
     private readonly parentDirectory: string,
@@ -243,6 +244,12 @@ class Results {
   }
 
   #set(title: string, system: FleetSystem, measurement: Measurement): void {
-    this.lines.set(title, { title, ...this.lines.get(title), [system]: measurement });
+    const runs = [...(this.#runs.get(`${system} ${title}`) ?? []), measurement];
+    this.#runs.set(`${system} ${title}`, runs);
+    const values = runs.map(({ value }) => value);
+    // A fault counts even if only one run had it.
+    const value = measurement.valueMax === 0 ? Math.max(...values) : median(values);
+    const isLowerBound = runs.some((run) => run.isLowerBound === true && run.value <= value);
+    this.lines.set(title, { title, ...this.lines.get(title), [system]: { ...measurement, value, isLowerBound } });
   }
 }

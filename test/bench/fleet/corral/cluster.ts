@@ -88,6 +88,12 @@ export class CorralCluster implements Cluster {
     return Number(/Node count: (\d+)/.exec(await fourLetterWord(member.port, 'srvr', START_MS_MAX))?.[1]);
   }
 
+  /** The number of transactions since the last election, which is the lower half of the leader's zxid. */
+  async writesInEpoch(): Promise<number> {
+    const report = await fourLetterWord((await this.leader()).port, 'srvr', START_MS_MAX);
+    return Number(BigInt(/Zxid: (0x[\da-f]+)/.exec(report)![1]!) & 0xffff_ffffn);
+  }
+
   async stop(): Promise<void> {
     await killAll(this.servers);
     returnPorts(this.#ports);

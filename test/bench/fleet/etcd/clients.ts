@@ -4,7 +4,7 @@
  */
 import type { EtcdLeases } from '../../options.js';
 import type { Application } from '../application.js';
-import type { Clients, Consumer, LeaseTimes, ProcessClients, Subscriber } from '../clients.js';
+import type { Clients, Consumer, LeaseTimes, Subscriber } from '../clients.js';
 import { BUILDERS } from '../fleet.js';
 import type { Host } from '../host.js';
 import { Network } from '../network.js';
@@ -52,24 +52,13 @@ export class EtcdClients implements Clients, EtcdHostContext {
     return ++this.#lastLeaseId;
   }
 
-  async newProcess(name: string): Promise<ProcessClients> {
-    const channel = this.#newChannel();
-    let host: Host | undefined;
-    return {
-      network: this.network,
-      register: (service, id) => (host ??= this.newHost(name, channel)).register(service, id),
-      watch: (service) => this.watch(service, channel),
-      subscribe: async (application) => this.subscribe(application, name, channel),
-    };
+  newHost(name: string): Host {
+    return new EtcdHost(name, this, this.#newChannel());
   }
 
-  newHost(name: string, channel = this.#newChannel()): Host {
-    return new EtcdHost(name, this, channel);
-  }
-
-  watch(service: ServiceObserver, channel = this.#newChannel()): Consumer {
+  watch(service: ServiceObserver): Consumer {
     const prefix = prefixOf(service);
-    const watch = new EtcdWatch(channel, { key: prefix, isPrefix: true }, ({ isDeleted, key }) => {
+    const watch = new EtcdWatch(this.#newChannel(), { key: prefix, isPrefix: true }, ({ isDeleted, key }) => {
       if (isDeleted) service.unlisted(key.slice(prefix.length));
       else service.listed(key.slice(prefix.length));
     });
@@ -77,8 +66,8 @@ export class EtcdClients implements Clients, EtcdHostContext {
     return watch;
   }
 
-  subscribe(application: Application, _name: string, channel = this.#newChannel()): Subscriber {
-    const subscriber = new EtcdSubscriber(application, channel);
+  subscribe(application: Application): Subscriber {
+    const subscriber = new EtcdSubscriber(application, this.#newChannel());
     this.#watches.push(subscriber);
     return subscriber;
   }

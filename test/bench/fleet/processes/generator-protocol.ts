@@ -20,7 +20,7 @@ export interface GeneratorSetup {
   readonly sdk: SdkSetup | undefined;
 }
 
-export type GeneratorCommand = 'build' | 'settle' | 'recover' | 'recoverFromRestart' | 'count' | 'timeReleases';
+export type GeneratorCommand = 'build' | 'recover' | 'count' | 'timeReleases' | 'timeReleaseAfterMove';
 
 export type GeneratorCounts = NetworkCounts & Record<'failedCalls' | 'lostLeaderships', number>;
 

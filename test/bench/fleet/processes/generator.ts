@@ -1,14 +1,11 @@
 /** The program that runs one part of the fleet. A whole fleet has more sockets than one process may usually open. */
-import { EtcdClients } from '../etcd/clients.js';
 import type { GeneratorAnswer, GeneratorCommand, GeneratorSetup } from './generator-protocol.js';
 import { ProcessFleet } from './process-fleet.js';
 import { SdkClients } from './sdk-clients.js';
 
 const setup = JSON.parse(process.argv[2]!) as GeneratorSetup;
-const members = setup.urls.map((url) => ({ port: Number(new URL(url).port) }));
 const sdk = setup.sdk && (await SdkClients.load(setup.urls, setup.sdk));
-const etcd = sdk ? undefined : new EtcdClients({ members }, setup.times, 'instance');
-const clients = sdk ?? etcd!;
+const clients = sdk ?? new (await import('./etcd3-clients.js')).Etcd3Clients(setup.urls, setup.times);
 const fleet = new ProcessFleet(clients, setup.processes, setup.team);
 
 const COMMANDS: Readonly<Record<GeneratorCommand, () => Promise<number | void>>> = {
@@ -16,14 +13,10 @@ const COMMANDS: Readonly<Record<GeneratorCommand, () => Promise<number | void>>>
     await fleet.build();
     if (setup.sdk?.hasGrants === true) await fleet.built(sdk!.takeGrants(), () => 'an election has no leader');
   },
-  settle: async () => etcd?.settle(),
   recover: () => fleet.recover(),
-  recoverFromRestart: () => {
-    clients.network.resetRoutes();
-    return fleet.recover();
-  },
   count: () => Promise.resolve(),
   timeReleases: () => fleet.timeReleases(),
+  timeReleaseAfterMove: () => fleet.timeReleaseAfterMove(),
 };
 
 // An outage makes thousands of errors a second, whose stacks would take the servers' CPU time.

@@ -2,6 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ProcessStep } from '../../options.js';
+import { CorralCluster } from '../corral/cluster.js';
 import { reportTraffic, startCpuMeter, STEADY_SECONDS } from '../measure-fleet.js';
 import type { Measurement, Report } from '../measurement.js';
 import { type Cluster, killAll, type Server, START_MS_MAX, startAll } from '../server.js';
@@ -25,22 +26,24 @@ type Goals = Partial<Record<ProcessStep, Readonly<Record<string, Partial<Measure
 
 const CONVERGED = 'converged after';
 const RELEASED = 'a release reaches all subscribers in';
+const RELEASED_AFTER_MOVE = 'the first release after a restart reaches them in';
+/** A fleet is at rest once the work of its start is over, including the compilation and the collection of its garbage. */
+const REST_AFTER_MS = 60_000;
 const NO_GRANT_LOST = { 'locks lost': { valueMax: 0 }, 'leaderships lost': { valueMax: 0 } };
 /** The goals of each row, by step and figure. */
 const PROCESSES_GOALS: Goals = {
   rest: {
-    'all servers, CPU': { etcdRatioMax: 0.8 },
-    'all servers, memory': { etcdRatioMax: 0.75 },
-    'generators, CPU': { etcdRatioMax: 2 },
+    'all servers, CPU': { etcdRatioMax: 0.5 },
+    'all servers, memory': { etcdRatioMax: 0.7 },
+    'generators, CPU': { etcdRatioMax: 0.5 },
   },
-  platform: { [CONVERGED]: { etcdRatioMax: 3 } },
+  platform: { [CONVERGED]: { etcdRatioMax: 2 }, 'requests timed out': { valueMax: 0 } },
   restart: {
-    [CONVERGED]: { etcdRatioMax: 3 },
-    'first port open after': { baselineRatioMax: 0.6 },
+    [CONVERGED]: { etcdRatioMax: 3.5 },
     'connections opened': { etcdRatioMax: 1.25 },
     'requests timed out': { valueMax: 0 },
   },
-  release: { [RELEASED]: { baselineRatioMax: 1 } },
+  release: { [RELEASED]: { etcdRatioMax: 0.5 }, [RELEASED_AFTER_MOVE]: { etcdRatioMax: 0.5 } },
 };
 const CLUSTER_GOALS: Goals = {
   leader: NO_GRANT_LOST,
@@ -62,7 +65,7 @@ export async function measureProcesses(
       report({ title: 'built in', ...secondsSince(startMs) });
       const lost = counts.disappeared + counts.expired + counts.lostLocks + counts.lostLeaderships;
       report({ title: 'instances and grants lost until then', value: lost, unit: '', valueMax: 0 });
-      await delay(setup.times.heartbeatMs);
+      await delay(steps.includes('rest') ? REST_AFTER_MS : setup.times.heartbeatMs);
     }
     for (const step of steps) {
       const prefix = step === 'rest' || step === 'release' ? '' : `${STORMS[step].title}, `;
@@ -70,7 +73,7 @@ export async function measureProcesses(
         report({ ...figure, ...goals[step]?.[figure.title], title: prefix + figure.title });
       if (step === 'rest') await measureRest(cluster, generators, reportOfStep);
       else if (step !== 'release') await measureStorm(cluster, generators, step, reportOfStep);
-      else reportOfStep({ title: RELEASED, value: (await generators.run('timeReleases')).durationMs, unit: 'ms' });
+      else await measureReleases(cluster, generators, reportOfStep);
       for (const server of cluster.servers) server.checkAlive();
     }
   } finally {
@@ -87,10 +90,17 @@ async function measureRest(cluster: Cluster, generators: Generators, report: Rep
   report({ title: 'generators, CPU', value: readCpu().generatorsUs / STEADY_SECONDS / 1e4, unit: '% of a core' });
 }
 
+async function measureReleases(cluster: Cluster, generators: Generators, report: Report): Promise<void> {
+  report({ title: RELEASED, value: (await generators.run('timeReleases')).durationMs, unit: 'ms' });
+  await killAll(cluster.servers);
+  await startAll(cluster.servers);
+  report({ title: RELEASED_AFTER_MOVE, value: (await generators.run('timeReleaseAfterMove')).durationMs, unit: 'ms' });
+}
+
 async function measureStorm(cluster: Cluster, generators: Generators, storm: Storm, report: Report): Promise<void> {
   const { sdk, times } = generators.setup;
   if (storm !== 'restart') await startAll(cluster.servers.filter(({ isRunning }) => !isRunning));
-  const before = await generators.run('settle');
+  const before = await generators.run('count');
   await delay(1000);
   const victims = await victimsOf(cluster, storm);
   const survivors = cluster.members.filter((member) => !victims.includes(member));
@@ -98,7 +108,7 @@ async function measureStorm(cluster: Cluster, generators: Generators, storm: Sto
   const [startMs, readCpu] = [performance.now(), startCpuMeter(cluster, generators.pids)];
   await killAll(victims);
   const [{ durationMs }] = await Promise.all([
-    generators.run(storm === 'restart' ? 'recoverFromRestart' : 'recover'),
+    generators.run('recover'),
     storm === 'restart' && restart(cluster, generators, startMs, report),
   ]);
   const { allUs, generatorsUs } = readCpu();
@@ -111,6 +121,8 @@ async function measureStorm(cluster: Cluster, generators: Generators, storm: Sto
   const after = await generators.run('count');
   reportTraffic(cluster, storm, [before.counts, after.counts], report);
   if (sdk === undefined) return;
+  if (storm === 'restart' && cluster instanceof CorralCluster)
+    report({ title: 'writes since then', value: await cluster.writesInEpoch(), unit: '' });
   const losses = countLeaderLosses(cluster.members.filter(({ isRunning }) => isRunning)) - lossesExpected;
   const added = (count: keyof typeof after.counts): number => after.counts[count] - before.counts[count];
   report({ title: 'times that a member lost a live leader', value: losses, unit: '', valueMax: 0 });

@@ -13,7 +13,7 @@ const BUILD_STEP_MS_MAX = 180_000;
 /** So many processes of a generator start at once. With more, their handshakes time out, and the build becomes a storm. */
 export const STARTERS = 24;
 const POOLS = 3;
-const RELEASES = { warmUp: 3, measured: 7, pauseMs: 1500 };
+const RELEASES = { warmUp: 3, measured: 7, pauseMs: 1500, settleMs: 3000 };
 
 export interface ProcessSystem extends Pick<Clients, 'network' | 'publish'> {
   newProcess(name: string): Promise<ProcessClients>;
@@ -88,18 +88,33 @@ export class ProcessFleet {
     const application = this.#applications[0]!;
     await this.built(this.system.publish(application, 0), () => 'the first release is not published');
     await this.#buildEach(this.size, 'subscribers', (index) => this.#start(index, application));
+    const timesMs: number[] = [];
+    while (timesMs.length < RELEASES.warmUp + RELEASES.measured) timesMs.push(await this.#timeRelease());
+    return median(timesMs.slice(RELEASES.warmUp));
+  }
+
+  /** Times the first release after a restart of the servers, once every subscriber has returned. */
+  async timeReleaseAfterMove(): Promise<number> {
+    // A release of another application connects the publisher again.
+    await this.built(this.system.publish(this.#applications[1]!, 0), () => 'the publisher has not returned');
+    const awaitReturn = async (): Promise<void> => {
+      while (!this.#subscribers.every(hasNewestRelease)) await delay(100);
+    };
+    await this.built(awaitReturn(), () => 'a subscriber has not returned');
+    await delay(RELEASES.settleMs);
+    return this.#timeRelease();
+  }
+
+  async #timeRelease(): Promise<number> {
+    const application = this.#applications[0]!;
     const release = async (): Promise<void> => {
       await this.system.publish(application, application.release);
       while (!this.#subscribers.every(hasNewestRelease)) await delay(2);
     };
-    const timesMs: number[] = [];
-    while (timesMs.length < RELEASES.warmUp + RELEASES.measured) {
-      await delay(RELEASES.pauseMs);
-      const startMs = performance.now();
-      await this.built(release(), () => 'a release has not reached all subscribers');
-      timesMs.push(performance.now() - startMs);
-    }
-    return median(timesMs.slice(RELEASES.warmUp));
+    await delay(RELEASES.pauseMs);
+    const startMs = performance.now();
+    await this.built(release(), () => 'a release has not reached all subscribers');
+    return performance.now() - startMs;
   }
 
   /** Waits for clients that repeat their requests without end. @throws Error if they take too long */
