@@ -16,7 +16,7 @@ import { CallRecords } from './call-records.js';
 import { GrpcProblemFilter } from './grpc-problem.filter.js';
 import { GRPC_ON_SOCKETS, type GrpcListener, GrpcTransport } from './grpc-transport.js';
 import { GrpcGuard } from './grpc.guard.js';
-import { PROTO_PACKAGES, protoDefinitions } from './proto-files.js';
+import { PROTO_PACKAGES, serviceOutlines } from './proto-files.js';
 
 /** Adds gRPC to the application and listens; resolves with the port. */
 export async function connectGrpc(
@@ -29,7 +29,7 @@ export async function connectGrpc(
   const strategy = new GrpcTransport(
     {
       package: PROTO_PACKAGES,
-      packageDefinition: protoDefinitions(),
+      packageDefinition: serviceOutlines(),
       url: `${host}:${config.grpcPort}`,
     },
     {

@@ -6,12 +6,11 @@ import {
   type ServiceDefinition,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import type { ServiceDefinition as LoadedService } from '@grpc/proto-loader';
 import type { Http2SecureServer } from 'node:http2';
 import { checkMessageSize, type NestedFields } from '../../core/input/body-size.js';
 import type { UnreadBytes } from '../../core/limits/unread-bytes.js';
 import type { Tracing } from '../../core/tracing.js';
-import { protoDefinitions } from './proto-files.js';
+import { methodAt, protoDefinitions } from './proto-files.js';
 import { countingUnread } from './unread-messages.js';
 
 type Method = MethodDefinition<object, object>;
@@ -20,8 +19,6 @@ type Method = MethodDefinition<object, object>;
 interface Descriptor {
   readonly field: readonly { readonly number: number; readonly type: string; readonly typeName: string }[];
 }
-
-let methods: ReadonlyMap<string, Method> | undefined;
 
 /** Finds the fields that hold messages of the package `prefix`. Entries of maps are not among the definitions, and count as one value. */
 function nestedIn({ field: fields }: Descriptor, prefix: string): NestedFields {
@@ -38,14 +35,7 @@ function nestedIn({ field: fields }: Descriptor, prefix: string): NestedFields {
 
 /** Encodes an answer of the method with this path, such as `/corral.registry.v1.Registry/List`. */
 export function encodeAnswer(path: string, message: object): Buffer {
-  methods ??= new Map(
-    Object.values(protoDefinitions())
-      .filter((definition): definition is LoadedService => !('format' in definition))
-      .flatMap((service) => Object.values(service).map((method) => [method.path, method as Method])),
-  );
-  const method = methods.get(path);
-  if (method === undefined) throw new Error(`no .proto file declares ${path}`);
-  return method.responseSerialize(message);
+  return methodAt(path).responseSerialize(message);
 }
 
 /** A request that is decoded when this is called: a caller without a valid token costs no decoding. */
@@ -89,9 +79,10 @@ export class EncodedMessagesServer extends Server {
     for (const [name, method] of Object.entries(service) as [string, Method][]) {
       const responseSerialize = (message: object): Buffer =>
         Buffer.isBuffer(message) ? message : method.responseSerialize(message);
-      const { requestType } = method as { readonly requestType?: { readonly type: Descriptor } };
-      const nested = nestedIn(requestType?.type ?? { field: [] }, method.path.slice(1, method.path.lastIndexOf('.')));
+      let nested: NestedFields | undefined;
       const decode = (bytes: Buffer): object => {
+        const { path } = method;
+        nested ??= nestedIn(methodAt(path).requestType.type as Descriptor, path.slice(1, path.lastIndexOf('.')));
         checkMessageSize(bytes, nested);
         return method.requestDeserialize(bytes);
       };
