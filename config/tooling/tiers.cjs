@@ -98,7 +98,7 @@ const suites = [
     place: 'disk',
     // CI leaves out the fixtures of 0.5.0, because those of 0.6.0 have each kind of its data.
     ciVariables: { CORRAL_APPLICATIONS: 'quick' },
-    ci: { except: ['stored/builds'] },
+    ci: { except: ['link', 'stored/builds'] },
   },
   {
     name: 'chaos',

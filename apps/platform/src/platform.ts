@@ -1,7 +1,7 @@
 import { KeyRingError } from '@corral/live-config';
 import { TlsFilesError } from '@corral/net';
 import { describeSystemError, errorCodeOf, formatHost } from '@corral/primitives';
-import { LeaseKeeper } from '@corral/serving';
+import { LeaseKeeper, SessionlessSubscribers } from '@corral/serving';
 import { offLoop } from '@corral/timing';
 import type { INestApplication } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
@@ -107,7 +107,7 @@ async function build(host: Host, settings: PlatformConfig, log: Logger): Promise
 async function loadFleet(application: INestApplication): Promise<void> {
   if ((await application.get(EnsembleAccess).check()) === 'denied')
     throw new Error('the ensemble denies this platform access');
-  await application.get(LeaseKeeper).loaded();
+  await Promise.all([application.get(LeaseKeeper).loaded(), application.get(SessionlessSubscribers).joined()]);
 }
 
 async function openPorts(

@@ -40,6 +40,8 @@ export class PlatformSocket {
   /** The time at which the last bytes have arrived, even if their frame is not complete yet. */
   heardAtMs = -Infinity;
   isClosed = false;
+  /** The address that the name in the URL has led to. */
+  readonly address: string | undefined;
   readonly #socket: WebSocket;
   readonly #raw: Socket;
 
@@ -51,6 +53,7 @@ export class PlatformSocket {
   ) {
     this.#socket = socket;
     this.#raw = raw;
+    this.address = raw.remoteAddress;
     raw.on('data', () => (this.heardAtMs = timers.nowMs()));
     socket.on('message', (data: Buffer, isBinary) => {
       if (!isBinary) this.listener?.onText(data.toString());
@@ -90,11 +93,6 @@ export class PlatformSocket {
         response.resume().once('close', () => resolve(undefined)),
       );
     }).finally(() => timers.clearTimeout(timer));
-  }
-
-  /** The address behind the URL, while the socket is open. */
-  get address(): string | undefined {
-    return this.#raw.remoteAddress;
   }
 
   send(text: string): void {

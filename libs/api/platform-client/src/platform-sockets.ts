@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { CURRENT } from './current-search.js';
 import { PlatformUnreachableError } from './errors.js';
 import { loadSockets, PlatformSocket } from './platform-socket.js';
@@ -69,7 +70,7 @@ export class PlatformSockets {
 
   /** Whether the token and the certificate are still those with which the socket was opened. */
   hasCurrentCredentials({ target }: PlatformSocket): boolean {
-    return target.token === this.choice.token() && target.certificate === this.transport.tls()?.cert;
+    return target.token === this.choice.token() && isDeepStrictEqual(target.certificate, this.transport.tls()?.cert);
   }
 
   /** Prefers another platform than that of the socket, because it has asked for that or `isSilent`. */

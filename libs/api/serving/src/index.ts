@@ -39,5 +39,6 @@ export { Presence } from './presence/roll-calls/presence.js';
 export { largeFleet } from './presence/roll-calls/roll-calls.js';
 export type { Questions } from './subscribers/held-record.js';
 export type { Arrival, SessionlessSubscriber } from './subscribers/hosted-record.js';
+export type { Seat } from './subscribers/resting-subscribers.js';
 export { SessionlessSubscribers, type SessionlessSubscribersOptions } from './subscribers/sessionless-subscribers.js';
 export type { HostedConnection, SubscriberRegistration } from './subscribers/subscriber-records.js';

@@ -9,7 +9,7 @@ const CATCH_UP_POLL_MS = 200;
  */
 export function followStaleness(
   ensemble: Pick<Ensemble, 'clock' | 'isConnected' | 'onConnection'>,
-  feed: Feed,
+  feed: Pick<Feed, 'isStale'>,
   listener: (isStale: boolean) => void,
 ): () => void {
   let wasStale = false;

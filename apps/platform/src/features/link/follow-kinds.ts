@@ -14,12 +14,14 @@ import { GroupsService } from '../failover/failover.service.js';
 import { NamesService } from '../names/names.module.js';
 import { InstancesService } from '../registry/instances.service.js';
 import { OwnersService } from '../sharding/owners.service.js';
+import { SharedFollows } from './shared-follows.js';
 
 /** Opens the watch behind each kind of follow, with the validation, authorization, rate limit and audit of its own route. */
 @Injectable()
 export class FollowKinds {
   @Inject(SubscriptionsService) readonly subscriptions!: SubscriptionsService;
   @Inject(InstancesService) readonly instances!: InstancesService;
+  @Inject(SharedFollows) readonly shared!: SharedFollows;
   @Inject(HoldingsService) private readonly holdings!: HoldingsService;
   @Inject(JobsService) private readonly jobs!: JobsService;
   @Inject(GroupsService) private readonly groups!: GroupsService;

@@ -1,177 +1,16 @@
-import { isProblem, isTransient } from '@corral/api';
-import { type FollowDto, IgnoredFields, invalidField, type LinkError } from '@corral/api/internal';
-import { limits } from '@corral/live-config/internal';
+import type { FollowDto, LinkError } from '@corral/api/internal';
 import { isSameJson } from '@corral/primitives';
-import { onceForEach } from '@corral/serving';
 import { onAbort } from '@corral/timing';
-import { createHash } from 'node:crypto';
-import { problemOf } from '../../core/errors/problem-of.js';
-import type { Feed, FeedEvent } from '../../core/feeds/feed.js';
+import type { Feed } from '../../core/feeds/feed.js';
 import { followStaleness } from '../../core/feeds/follow-staleness.js';
-import { SHARED_BYTES_MIN } from '../../core/limits/unread-bytes.js';
 import type { Call, FollowOptions } from '../../core/operations/call.js';
-import type { StoredReport } from '../registry/callers/caller-reports.js';
+import { FeedCursor, feedRevisionIn, type LinkNews } from './feed-cursor.js';
+import { FollowReports, type ReportingPart } from './follow-reports.js';
 import { callFor, type LinkContext } from './link-context.js';
-
-/** The part whose reports are passed on. */
-interface ReportingPart {
-  readonly isOpen: boolean;
-  /** Ends the watch, so that the next message opens it again. */
-  reopen(): void;
-  refuseReport(call: Call, error: unknown): void;
-}
-
-interface Report {
-  readonly given: object;
-  readonly request: object;
-  /** The fields of `given` that this platform does not know. */
-  readonly ignored: readonly string[];
-  /** What this platform has stored of a caller's report. */
-  stored?: StoredReport;
-}
-
-/** Passes on what a process says of one part: the confirmations of a caller, or the heartbeats and acknowledgements of a subscriber. */
-class FollowReports {
-  readonly #link: LinkContext;
-  readonly #part: ReportingPart;
-  /** The fields that name the subscriber, if the part is one. */
-  readonly #subscriber: object | undefined;
-  /** The last message's report, and the request that it was validated into. */
-  #report: Report | undefined;
-  #state: 'due' | 'refused' | 'stored' = 'due';
-  #isWriting = false;
-  /** The record lacks the process's release, so the process's word that its report is stored does not count. */
-  #isRecordBehind = false;
-  #heardAtMs: number;
-
-  constructor(link: LinkContext, part: ReportingPart, { kind, request }: FollowDto) {
-    const { acknowledge, application, incarnation, instance, namespace, profiles } = request;
-    this.#link = link;
-    this.#part = part;
-    this.#heardAtMs = link.ensemble.clock.nowMs();
-    if (kind === 'subscription' || (kind === 'config' && (acknowledge === true || acknowledge === 'true'))) {
-      const list = typeof profiles === 'string' ? profiles.split(',') : profiles;
-      this.#subscriber = { namespace, application, instance, incarnation, profiles: list };
-    }
-  }
-
-  get isStored(): boolean {
-    return this.#report !== undefined && this.#state === 'stored';
-  }
-
-  get ignoredFields(): readonly string[] | undefined {
-    return this.#report?.ignored.length === 0 ? undefined : this.#report?.ignored;
-  }
-
-  /** Whether drains wait for the confirmations of this part. */
-  get isCaller(): boolean {
-    return this.#subscriber === undefined && this.#report !== undefined;
-  }
-
-  get isWorking(): boolean {
-    return this.#subscriber !== undefined && this.#report !== undefined && this.#state === 'due';
-  }
-
-  /** `wasElsewhere` says that the previous message went to another platform, which may have stored another report. */
-  take(wanted: FollowDto, call: Call, sequence: number, wasElsewhere: boolean): void {
-    if (this.#subscriber !== undefined) this.#renew(call);
-    try {
-      const isNew = !isSameJson(this.#report?.given, wanted.report);
-      if (isNew) this.#report = wanted.report && this.#read(wanted, wanted.report);
-      if (this.#report === undefined) return;
-      if (this.#subscriber === undefined) return this.#confirm(this.#report, call, sequence);
-      if (wanted.isReported === true && !this.#isRecordBehind) this.#state = 'stored';
-      else if (isNew || wasElsewhere || this.#state === 'refused') this.#state = 'due';
-      void this.store();
-    } catch (error) {
-      this.#report = undefined;
-      this.#part.refuseReport(call, error);
-    }
-  }
-
-  /** Records that a caller has ended or is silent, so that drains do not wait for it. Its next message at any platform outranks that. */
-  noteAbsence(sequence: number, absence: 'ended' | 'silent'): void {
-    if (!this.isCaller) return;
-    const request = { ...this.#report!.request, sequence, confirms: false, hasEnded: absence === 'ended' };
-    const call = callFor(this.#link, () => true);
-    // Without this record, a drain only waits longer.
-    this.#link.kinds.instances.run(call, 'reportCaller', request).catch(() => undefined);
-  }
-
-  /** Makes the report due again, because the subscriber's record does not show the release that the process has. */
-  repeat(): void {
-    this.#isRecordBehind = true;
-    this.#state = 'due';
-  }
-
-  /** Stores an acknowledgement that is due. After a transient failure it stays due, and the next message tries again. */
-  async store(): Promise<void> {
-    const [link, report] = [this.#link, this.#report];
-    const isWanted = (): boolean => link.isHeld && this.#part.isOpen && this.#report === report;
-    if (this.#isWriting || !this.isWorking || !isWanted() || !link.ensemble.isConnected) return;
-    const call = callFor(link, isWanted);
-    this.#isWriting = true;
-    try {
-      await link.kinds.subscriptions.run(call, 'acknowledge', report!.request);
-      this.#isRecordBehind = false;
-      if (this.#report === report) this.#state = 'stored';
-    } catch (error) {
-      if (!this.#reopenIfUnknown(error) && this.#report === report && !isTransient(problemOf(error))) {
-        this.#state = 'refused';
-        this.#isRecordBehind = false;
-        this.#part.refuseReport(call, error);
-      }
-    }
-    this.#isWriting = false;
-    if (this.#report !== report) await this.store();
-    link.changed();
-  }
-
-  /** The caller of a link never changes, so a report that it repeats has been authorized already. */
-  #confirm(report: Report, call: Call, sequence: number): void {
-    const { instances } = this.#link.kinds;
-    if (report.stored === undefined || !instances.callers.renew(report.stored, sequence))
-      report.stored = instances.report(call, { ...report.request, sequence });
-  }
-
-  #read(wanted: FollowDto, given: object): Report {
-    const ignored = new IgnoredFields('body');
-    return { given, request: this.#check(wanted, ignored), ignored: ignored.names };
-  }
-
-  #check({ caller, kind, report, request }: FollowDto, ignored: IgnoredFields): object {
-    const { instances, subscriptions } = this.#link.kinds;
-    if (this.#subscriber !== undefined)
-      return subscriptions.check('acknowledge', { ...report, ...this.#subscriber }, ignored);
-    const id = new URLSearchParams(caller).get('id');
-    if (kind !== 'service' || id === null)
-      throw invalidField('report', 'requires a subscriber, or a caller with an id');
-    return instances.check('reportCaller', { ...report, service: request['service'], id, sequence: 0 }, ignored);
-  }
-
-  /** Renews the subscriber, also while its watch waits in the queue. */
-  #renew(call: Call): void {
-    const { ensemble, kinds } = this.#link;
-    if (ensemble.clock.nowMs() - this.#heardAtMs < limits.heartbeatMs / 2) return;
-    this.#heardAtMs = ensemble.clock.nowMs();
-    const renew = async (): Promise<void> => {
-      // An open watch has validated these fields.
-      if (!this.#part.isOpen) kinds.subscriptions.check('leave', this.#subscriber!);
-      await kinds.subscriptions.start(call, 'heartbeat', this.#subscriber!);
-    };
-    renew().catch((error: unknown) => this.#reopenIfUnknown(error));
-  }
-
-  /** A record that has ended, or that belongs to a rotated token, is claimed again by a new watch. */
-  #reopenIfUnknown(error: unknown): boolean {
-    const isUnknown = isProblem(problemOf(error), 'not-found', 'forbidden');
-    if (isUnknown && this.#part.isOpen) this.#part.reopen();
-    return isUnknown;
-  }
-}
+import { NEEDS_WATCH, type SharedFollow, type SharedFollower } from './shared-follows.js';
 
 /** One watch of a process, which stays open between its messages. */
-export class LinkFollow implements ReportingPart {
+export class LinkFollow implements ReportingPart, SharedFollower {
   readonly reports: FollowReports;
   /** This is the error that the next answer has. */
   error: LinkError | undefined;
@@ -185,6 +24,12 @@ export class LinkFollow implements ReportingPart {
   #expected: string | undefined;
   /** Until its feed has been current once, a resumed watch may know less than the process does. */
   #mayBeBehind = false;
+  /** The topic or the seat that stands in for a watch. A follow keeps it until its own watch is open, so that it is listed throughout. */
+  #shared: SharedFollow | undefined;
+  #needsWatch = false;
+  /** This is set once the follower of a topic is listed as a caller. Until then, its last message is its only record. */
+  #removeCaller: ((absentMs?: number) => void) | undefined;
+  #sequence = 0;
 
   constructor(link: LinkContext, wanted: FollowDto) {
     this.#link = link;
@@ -216,10 +61,12 @@ export class LinkFollow implements ReportingPart {
 
   /** Whether drains wait for the confirmations of this part. */
   get isCaller(): boolean {
+    this.introduce();
     return this.reports.isCaller;
   }
 
   noteAbsence(sequence: number, absence: 'ended' | 'silent'): void {
+    this.introduce();
     this.reports.noteAbsence(sequence, absence);
   }
 
@@ -239,6 +86,73 @@ export class LinkFollow implements ReportingPart {
     const isForeign = this.isOpen && wanted.revision !== this.#expected;
     if (isForeign || (this.#state === 'ended' && this.error?.isOfReport !== false)) this.#state = 'waiting';
     if (this.isWaiting || this.#state === 'postponed') this.#state = isPostponed ? 'postponed' : 'waiting';
+  }
+
+  /** Passes on the report of the message that `take` has got. `wasElsewhere` says that the previous one went to another platform. */
+  takeReport(call: Call, sequence: number, wasElsewhere: boolean): void {
+    this.#sequence = sequence;
+    if (this.isWaiting && !this.#needsWatch) this.#share();
+    const isUnlisted = this.#shared?.service !== undefined && this.#removeCaller === undefined;
+    if (!isUnlisted) this.reports.take(this.#wanted, call, sequence, wasElsewhere);
+    // A new caller is told of its mistakes at once. One that returns has been told.
+    else if (this.#wanted.revision === undefined) this.introduce();
+  }
+
+  sharedChanged(): void {
+    if (this.#shared === undefined || this.#needsWatch || !(this.isOpen || this.#state === 'opening')) return;
+    const { revision } = this.#wanted;
+    const feed = this.#shared.feedFor(revision, this.isOpen);
+    if (feed === undefined) return;
+    if (feed === NEEDS_WATCH) {
+      this.#needsWatch = true;
+      this.#state = 'waiting';
+      this.introduce();
+    } else if (!this.isOpen) {
+      this.#cursor = new FeedCursor(feed, false);
+      this.#expected = revision;
+      this.#mayBeBehind = revision !== undefined;
+      this.#state = 'open';
+      if (this.#shared.service === undefined) this.#beginRest();
+    }
+    this.#link.changed();
+  }
+
+  introduce(): void {
+    const service = this.#shared?.service;
+    if (service === undefined || this.#removeCaller !== undefined) return;
+    const call = callFor(this.#link, () => true, this.#wanted.caller);
+    // The function is set first, so that a caller whose description is invalid is not introduced again while it leaves.
+    this.#removeCaller = () => undefined;
+    try {
+      this.#removeCaller = this.#link.kinds.instances.addCaller(call, service);
+      this.reports.take(this.#wanted, call, this.#sequence, false);
+    } catch (error) {
+      this.#fail(call, error);
+    }
+  }
+
+  #share(): void {
+    const { kinds } = this.#link;
+    if (this.#shared === undefined) {
+      const call = callFor(this.#link, () => true);
+      this.#shared = kinds.shared.join(this.#wanted, call, this);
+      if (this.#shared === undefined) return void (this.#needsWatch = true);
+      kinds.record(call);
+    }
+    this.#state = 'opening';
+    this.sharedChanged();
+  }
+
+  #beginRest(): void {
+    this.reports.renewNow(callFor(this.#link, () => true));
+    void this.reports.store();
+  }
+
+  #leaveShared(): void {
+    const shared = this.#shared;
+    this.#removeCaller?.(this.#link.absence.absentMs());
+    this.#shared = this.#removeCaller = undefined;
+    shared?.leave(this);
   }
 
   /** Returns the events for an answer. */
@@ -281,6 +195,8 @@ export class LinkFollow implements ReportingPart {
   }
 
   reopen(): void {
+    this.#needsWatch = true;
+    this.#leaveShared();
     this.#endWatch?.();
     this.#state = 'ended';
     this.#link.changed();
@@ -291,7 +207,10 @@ export class LinkFollow implements ReportingPart {
   }
 
   close(): void {
+    // A caller stays listed for a while after its link has ended, because it may be reconnecting.
+    this.introduce();
     this.#state = 'closed';
+    this.#leaveShared();
     this.#endWatch?.();
   }
 
@@ -300,6 +219,7 @@ export class LinkFollow implements ReportingPart {
     const { changed, ensemble } = this.#link;
     // The previous watch ends only now, so that the process is listed throughout.
     this.#endWatch?.();
+    this.#leaveShared();
     // A rebuilt cluster repeats the numbers of releases, and only a subscriber's record shows that the history is the same.
     const cursor = new FeedCursor(feed, options === undefined ? kind === 'config' : options.from === undefined);
     if (cursor.isResendDue) this.reports.repeat();
@@ -345,66 +265,5 @@ export class LinkFollow implements ReportingPart {
     this.error = { key: this.#wanted.key, isOfReport: false, problem: this.#link.kinds.refuse(call, error) };
     this.#cursor = undefined;
     this.reopen();
-  }
-}
-
-/** These events change no revision, and their feed hands each out once. */
-const QUESTIONS: readonly string[] = ['soak', 'preflight'];
-const SEPARATOR = '~';
-const NO_NEWS: readonly LinkNews[] = [];
-
-/** A delta makes its text anew for each reader. */
-const contentOf = onceForEach(({ kind, text }: FeedEvent): Omit<LinkNews, 'revision'> => ({
-  kind,
-  data: text.length < SHARED_BYTES_MIN ? text : Buffer.from(text),
-}));
-const hashOf = onceForEach(({ text }: FeedEvent) => createHash('sha256').update(text).digest('hex').slice(0, 12));
-
-/** An event with a revision of the link. Its JSON is a buffer if it is large, which all links then share. */
-interface LinkNews {
-  readonly kind: string;
-  readonly revision: string;
-  readonly data: Buffer | string;
-}
-
-/** Returns the revision of the feed in a revision of the link. */
-const feedRevisionIn = (revision: string | undefined): string | undefined =>
-  revision?.includes(SEPARATOR) === true ? revision.split(SEPARATOR, 1)[0] : revision;
-
-/**
- * Reads a feed in a way that can be repeated, because an answer may be lost. A revision of the link is that of the feed, followed by a hash
- * of the last question of each kind. So every platform can tell which questions a process has.
- */
-class FeedCursor {
-  /** The last question of each kind, until a message shows that it has arrived. */
-  readonly #questions: ({ readonly event: FeedEvent; readonly hash: string } | undefined)[] = [];
-
-  constructor(
-    readonly feed: Feed,
-    /** While this is true, the whole state is sent even to a process that has its revision. */
-    public isResendDue: boolean,
-  ) {}
-
-  since(seen: string | undefined): readonly LinkNews[] {
-    let next = this.feed.since(this.isResendDue ? undefined : feedRevisionIn(seen));
-    if (next.length === 0 && this.#questions.length === 0) return NO_NEWS;
-    const steps = seen?.split(SEPARATOR) ?? [];
-    const events: LinkNews[] = [];
-    const add = (event: FeedEvent): void => void events.push({ ...contentOf(event), revision: steps.join(SEPARATOR) });
-    for (; next.length > 0; next = this.feed.since(steps[0])) {
-      for (const event of next) {
-        const index = QUESTIONS.indexOf(event.kind);
-        steps[0] = event.revision;
-        if (index < 0) add(event);
-        else this.#questions[index] = { event, hash: hashOf(event) };
-      }
-    }
-    this.#questions.forEach((question, index) => {
-      if (question === undefined || question.hash === steps[index + 1])
-        return void (this.#questions[index] = undefined);
-      steps[index + 1] = question.hash;
-      add(question.event);
-    });
-    return events;
   }
 }

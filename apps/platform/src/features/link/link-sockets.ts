@@ -3,7 +3,7 @@ import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
 import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
-import { WebSocketServer } from 'ws';
+import { type WebSocket, WebSocketServer } from 'ws';
 import { AdmissionControl } from '../../core/admission/admission-control.js';
 import { LOG, PLATFORM_CONFIG } from '../../core/core.tokens.js';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
@@ -85,6 +85,12 @@ export class LinkSockets implements SocketHost, OnModuleDestroy {
     for (const call of this.#open) call.reject(stopping());
   }
 
+  #serve(call: SocketCall, socket: WebSocket): void {
+    this.#open.add(call);
+    this.connections.onDrain(call.socket, () => call.move());
+    call.serve(socket);
+  }
+
   async #upgrade(sockets: WebSocketServer, request: IncomingMessage, raw: Socket, head: Buffer): Promise<void> {
     const { headers } = request;
     const startedAtMs = this.ensemble.clock.nowMs();
@@ -99,9 +105,7 @@ export class LinkSockets implements SocketHost, OnModuleDestroy {
       if (this.streams.isStopping) throw stopping();
       sockets.handleUpgrade(request, raw, head, (socket) => {
         status = 101;
-        this.#open.add(call);
-        this.connections.onDrain(raw, () => call.move());
-        call.serve(socket);
+        this.#serve(call, socket);
       });
     } catch (error) {
       const problem = problemOf(error);

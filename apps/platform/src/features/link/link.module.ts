@@ -14,10 +14,11 @@ import { LinkSockets } from './link-sockets.js';
 import { LinkService } from './link.service.js';
 import { RepeatedMessages } from './repeated-messages.js';
 import { ResumeQueue } from './resume-queue.js';
+import { SharedFollows } from './shared-follows.js';
 
 @Module({
   imports: [ConfigModule, CoordinationModule, FailoverModule, HttpModule, NamesModule, RegistryModule, ShardingModule],
   controllers: apiControllers(LINK, LinkService),
-  providers: [BytesInFlight, FollowKinds, LinkService, LinkSockets, RepeatedMessages, ResumeQueue],
+  providers: [BytesInFlight, FollowKinds, LinkService, LinkSockets, RepeatedMessages, ResumeQueue, SharedFollows],
 })
 export class LinkModule {}

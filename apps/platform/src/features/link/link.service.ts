@@ -6,7 +6,7 @@
  * lost. A platform therefore acts only for a message that it holds, and never sends a view that is older than the message's revisions.
  *
  * `ProcessLink` decides when to answer. `LinkLeases`, `LinkFollow` and `FollowReports` pass the parts of a message to the operations of
- * the single routes, which `FollowKinds` names. `ResumeQueue` bounds how many processes open their watches at once, and
+ * the single routes, which `FollowKinds` names, unless `SharedFollows` can serve them. `ResumeQueue` bounds how many processes open their watches at once, and
  * `BytesInFlight` how many get a large answer at once. A message comes as a long poll, or through `LinkSockets`.
  */
 import { type InputClass, invalidField, LINK, type LinkMessageDto, type LinkOperations } from '@corral/api/internal';

@@ -200,13 +200,15 @@ export class ProcessLink implements LinkContext, Resumable {
 
   /** @throws ProblemError if the platform has no room for the link, or is stopping */
   #take({ follows = [], sequence }: LinkMessageDto, call: Call): void {
+    if (this.lastMessage === undefined && follows.some(({ revision }) => revision !== undefined))
+      this.#dependencies.queue.noteReturn();
     if (follows !== this.lastMessage?.follows) this.#keepOnly(follows, sequence);
     const isCrowded = this.#dependencies.queue.isCrowded && this.ensemble.clock.nowMs() < this.#postponesUntilMs;
     for (const wanted of follows) {
       const follow = this.#follows.get(wanted.key) ?? new LinkFollow(this, wanted);
       this.#follows.set(wanted.key, follow);
       follow.take(wanted, isCrowded && POSTPONED.kinds.includes(wanted.kind));
-      follow.reports.take(wanted, call, sequence, sequence > this.sequence + 1);
+      follow.takeReport(call, sequence, sequence > this.sequence + 1);
     }
   }
 

@@ -12,6 +12,8 @@ const TURN_MS_MAX = 5000;
 const ACCEPTS_PER_START = 256;
 /** So many processes that resume at once are a crowd. */
 const CROWD_SIZE = 64;
+/** Processes that need no turn count as resuming at once if they return within this time. */
+const RETURNS_MS = 250;
 
 export interface Resumable {
   readonly isHeld: boolean;
@@ -25,6 +27,7 @@ export class ResumeQueue {
   readonly #waiting = new Set<Resumable>();
   #runningCount = 0;
   #isScheduled = false;
+  #returns = { sinceMs: -Infinity, count: 0 };
 
   constructor(
     private readonly ensemble: Ensemble,
@@ -34,6 +37,13 @@ export class ResumeQueue {
   /** Whether many processes are connecting or resuming. */
   get isCrowded(): boolean {
     return this.backlog.turns >= STARTS_PER_TURN || this.backlog.isCrowded;
+  }
+
+  /** Counts a process that has come from another platform, because it is part of a crowd even if it opens no watch. */
+  noteReturn(): void {
+    const nowMs = this.ensemble.clock.nowMs();
+    if (nowMs - this.#returns.sinceMs > RETURNS_MS) this.#returns = { sinceMs: nowMs, count: 0 };
+    if ((this.#returns.count += 1) >= CROWD_SIZE) this.backlog.noteCrowd();
   }
 
   add(link: Resumable): void {

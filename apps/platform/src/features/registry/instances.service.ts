@@ -62,6 +62,16 @@ export class InstancesService extends ApiService<InstanceOperations> {
     super(INSTANCES, ensemble);
   }
 
+  /** Authorizes `watch` for a link that follows the service through its topic. @throws ProblemError */
+  authorizeWatch(call: Call, request: object): void {
+    this.authorize(call, 'watch', request);
+  }
+
+  /** Lists such a link as a caller, until the returned function is called. @throws ProblemError */
+  addCaller(call: Call, service: string): (absentMs?: number) => void {
+    return this.callers.addStream(service, { selector: selectorOf({}), ...streamCallerOf(call, 'stream') });
+  }
+
   /** Serves `reportCaller` to a link, which renews the result with its next messages. */
   report(call: Call, request: object): StoredReport {
     this.authorize(call, 'reportCaller', request);

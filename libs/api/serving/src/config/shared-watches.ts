@@ -37,6 +37,8 @@ interface Followed<T> {
   /** Whether the znode may differ from `last`. */
   isOutdated: boolean;
   isReading: boolean;
+  /** Whether a read is under way. Unlike `isReading`, this is over when the followers are told. */
+  isFetching: boolean;
   failuresInARow: number;
   /** Whether a follower has not been given `last` yet. */
   hasNewcomer: boolean;
@@ -108,9 +110,15 @@ export class SharedWatches {
 
   /** Returns a followed record without a request, or `undefined` if it may have changed since it was read. */
   currentRecord(path: string): Ack | undefined {
-    const followed = this.#followed.get(path) as Followed<Ack | undefined> | undefined;
-    const isCurrent = this.#isWatching && followed?.isOutdated === false && !followed.isReading;
-    return isCurrent && isConnected(this.#client.state) ? followed.last?.value : undefined;
+    return this.isCurrent(path) ? (this.#followed.get(path)!.last?.value as Ack | undefined) : undefined;
+  }
+
+  /** Whether a znode is followed, and cannot have changed unnoticed since it was read. */
+  isCurrent(path: string): boolean {
+    const followed = this.#followed.get(path);
+    return (
+      this.#isWatching && followed?.isOutdated === false && !followed.isFetching && isConnected(this.#client.state)
+    );
   }
 
   #follow<T>(path: string, decode: Followed<T>['decode'], follower: Follower<T>): () => void {
@@ -139,6 +147,7 @@ export class SharedWatches {
       last: undefined,
       isOutdated: true,
       isReading: false,
+      isFetching: false,
       failuresInARow: 0,
       hasNewcomer: false,
       ownWatch: undefined,
@@ -240,9 +249,11 @@ export class SharedWatches {
   async #readAndTell<T>(followed: Followed<T>): Promise<void> {
     if (followed.isOutdated) {
       followed.isOutdated = false;
+      followed.isFetching = true;
       const znode = await this.#reads.get(followed.path, 'as-the-member-has-it');
       const identity = znode === undefined ? '' : [znode.stat.czxid, znode.stat.mzxid, znode.stat.mtimeMs].join();
       if (identity !== followed.last?.identity) followed.last = { identity, value: await followed.decode(znode) };
+      followed.isFetching = false;
     }
     // If the znode has changed again, a new follower waits for one more read. This happens only once, because constant changes would
     // otherwise hold back the other followers.

@@ -10,6 +10,10 @@ import {
 import { SharedWatches } from '../config/shared-watches.js';
 import type { HostingParts } from './end-record.js';
 
+/** Whether subscribers may be given different releases, or be asked about theirs. */
+export const hasQuestions = ({ rollout, watch }: CurrentRelease): boolean =>
+  (rollout ?? watch?.survey ?? watch?.goingBack) !== undefined;
+
 /** Follows the rollouts and the preflight of one application. All subscribers of the application at a platform share one watch. */
 export class ApplicationWatch {
   /** A level is set only during its rollout, and while the watch of its release asks for counts. */
@@ -25,7 +29,7 @@ export class ApplicationWatch {
       watches.followCurrent(of, {
         onValue: ({ current }) => {
           const before = this.current[level];
-          this.current[level] = (current.rollout ?? current.watch?.survey ?? current.watch?.goingBack) && current;
+          this.current[level] = hasQuestions(current) ? current : undefined;
           this.#stable[level] = current.stable?.release ?? 0;
           if ((before ?? this.current[level]) !== undefined) changed();
         },

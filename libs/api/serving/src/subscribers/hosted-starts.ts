@@ -39,6 +39,8 @@ export interface HostedStartsInputs {
   readonly reader: ScopeReader;
   readonly clock: HostClock;
   readonly keys: KeyRing | undefined;
+  /** Whether a record that this platform follows shows that a peer with the same profiles runs these releases. */
+  readonly isRunByPeer: (instance: HostedInstance, releases: ReleaseNumbers) => boolean;
 }
 
 /**
@@ -60,7 +62,8 @@ export class HostedStarts {
     wanted: ReleaseNumbers,
     { masksSecrets, signal }: Reading,
   ): Promise<ConfigSnapshot | undefined> {
-    const { client, reader } = this.#in;
+    const { client, isRunByPeer, reader } = this.#in;
+    if (isRunByPeer(instance, wanted)) return undefined;
     const { profiles } = instance;
     const { acks } = reader.paths(instance);
     const peers = new Peers(client, acks, instance, signal);

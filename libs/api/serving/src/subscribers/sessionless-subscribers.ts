@@ -46,6 +46,7 @@ import {
 import { HostedStarts, KnownReleases } from './hosted-starts.js';
 import { maskedAcknowledgement } from './masked-acknowledgement.js';
 import { type Located, RecordReads } from './record-reads.js';
+import { RestingSubscribers, type Seat } from './resting-subscribers.js';
 import { SILENCE_MS } from './subscriber-leases.js';
 import { type HostedConnection, SubscriberRecords } from './subscriber-records.js';
 
@@ -78,6 +79,7 @@ export class SessionlessSubscribers {
   readonly #reads: RecordReads;
   readonly #releases: KnownReleases;
   readonly #masker: ReportMasker;
+  readonly #resting: RestingSubscribers;
 
   constructor(client: ConfigClient, options: SessionlessSubscribersOptions) {
     const { isBehind = () => false, keys, logger = () => undefined, membership, root } = options;
@@ -88,8 +90,13 @@ export class SessionlessSubscribers {
     this.#reads = new RecordReads(this.#parts);
     this.#releases = new KnownReleases(this.#parts);
     this.#records = new SubscriberRecords({ ...this.#parts, isBehind, logger, membership, reads: this.#reads });
+    this.#resting = new RestingSubscribers(this.#parts);
     this.#masker = new ReportMasker(reader, keys);
-    this.starts = new HostedStarts({ ...this.#parts, keys });
+    this.starts = new HostedStarts({
+      ...this.#parts,
+      keys,
+      isRunByPeer: (...asked) => this.#records.isRunByPeer(...asked),
+    });
   }
 
   /** Stores the keys that a subscriber reads, and returns the id for its acknowledgements. */
@@ -174,7 +181,24 @@ export class SessionlessSubscribers {
 
   /** Accepts a heartbeat at once if that needs no request to the ensemble. If it returns false, the caller must use `heartbeat`. */
   renewFromMemory(scope: Scope | string, subscriber: SessionlessSubscriber): boolean {
-    return this.#records.renewFromMemory(this.#path(scope, subscriber), subscriber);
+    return this.renewerOf(scope, subscriber)();
+  }
+
+  /** Returns `renewFromMemory` for one subscriber, whose names are then checked only once. */
+  renewerOf(scope: Scope | string, subscriber: SessionlessSubscriber): () => boolean {
+    const application = applicationOf(scope);
+    const path = this.#path(scope, subscriber);
+    return () => this.#records.renewFromMemory(application, path, subscriber);
+  }
+
+  /** Follows a subscriber that may need no hosting, because it is current. @throws InvalidInputError */
+  seat(scope: Scope, subscriber: SessionlessSubscriber, changed: () => void): Seat {
+    return this.#resting.seat(applicationOf(scope), this.#path(scope, subscriber), subscriber, changed);
+  }
+
+  /** Resolves when this platform may confirm heartbeats from memory. */
+  joined(): Promise<void> {
+    return this.#records.leases.joined();
   }
 
   /**

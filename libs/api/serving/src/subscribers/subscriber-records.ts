@@ -1,5 +1,13 @@
 import type { Scope, SubscriberInfo } from '@corral/live-config';
-import { childrenOf, describeScope, limits, namesakeRecord } from '@corral/live-config/internal';
+import {
+  childrenOf,
+  describeScope,
+  isSame,
+  limits,
+  namesakeRecord,
+  type ProfiledScope,
+  type ReleaseNumbers,
+} from '@corral/live-config/internal';
 import { SharedWatches } from '../config/shared-watches.js';
 import { ApplicationWatch } from './application-watch.js';
 import { HeldRecord, type Questions, type Tenant } from './held-record.js';
@@ -9,6 +17,8 @@ import { type Leaseholder, SILENCE_MS, SubscriberLeases, type SubscriberLeasesPa
 /** How often a platform checks that its records still exist, because an operator may have deleted them. */
 const CHECK_MS = 60_000;
 const CHECKS_PER_BATCH = 200;
+/** A starting subscriber is compared with only so many peers, because a thousand may start together. */
+const PEERS_MAX = 16;
 
 /** One connection of a subscriber. */
 export interface SubscriberRegistration {
@@ -130,15 +140,27 @@ export class SubscriberRecords {
     stopFollowing?.();
   }
 
-  /** Accepts the heartbeat of a subscriber that is connected here, if that needs no request. Returns whether it was accepted. */
-  renewFromMemory(path: string, { incarnation, owner }: SessionlessSubscriber): boolean {
+  /** Accepts the heartbeat of a subscriber that is connected here or rests here, if that needs no request. Returns whether it was accepted. */
+  renewFromMemory(scope: Scope, path: string, { incarnation, owner }: SessionlessSubscriber): boolean {
     const record = this.find(path, incarnation);
-    const known = record?.isConnected === true ? this.#watches.currentRecord(record.tenant.path) : undefined;
+    const known = record?.isConnected === false ? undefined : this.#watches.currentRecord(record?.tenant.path ?? path);
     if (known === undefined || known.incarnation !== incarnation || known.owner !== owner) return false;
     const lease = this.leases.leaseOf(known);
     if (lease === undefined || !this.leases.mayConfirm(lease)) return false;
-    this.leases.hear(lease, record!.tenant, SILENCE_MS, true);
+    this.leases.hear(lease, record?.tenant ?? { scope, path, incarnation }, SILENCE_MS, true);
     return true;
+  }
+
+  /** Whether one of the first subscribers that have connected here has these profiles and runs these releases. It needs no request. */
+  isRunByPeer({ application, namespace, profiles }: ProfiledScope, releases: ReleaseNumbers): boolean {
+    if (releases.release + releases.defaultsRelease === 0) return false;
+    let leftCount = PEERS_MAX;
+    for (const { record } of this.#applications.get(describeScope({ namespace, application }))?.entries ?? []) {
+      const known = this.#watches.currentRecord(record.tenant.path);
+      if (known !== undefined && isSame(known, releases) && known.profiles.join() === profiles.join()) return true;
+      if ((leftCount -= 1) === 0) break;
+    }
+    return false;
   }
 
   find(path: string, incarnation: string | undefined): HeldRecord | undefined {

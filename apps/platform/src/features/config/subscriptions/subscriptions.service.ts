@@ -8,6 +8,7 @@ import {
   type HostedConnection,
   numbersOf,
   ownerOf,
+  type Seat,
   type SessionlessSubscriber,
   SessionlessSubscribers,
   type SubscriberRegistration,
@@ -93,6 +94,20 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
   ) {
     super(SUBSCRIPTIONS, ensemble);
     this.#missedStarts = new MissedStarts(ensemble, hosted);
+  }
+
+  /** Validates and authorizes `subscribe`, but only gives the subscriber a seat. @throws ProblemError */
+  seat(call: Call, fields: object, changed: () => void): Seat {
+    const request = this.check('subscribe', fields) as SubscriberRef & SubscriberQuery;
+    this.authorize(call, 'subscribe', request);
+    return this.hosted.seat(applicationOf(request), subscriberOf(request, call), changed);
+  }
+
+  /** Authorizes `heartbeat` once, and returns a function that serves it from memory, or returns false. @throws ProblemError */
+  renewerOf(call: Call, request: object): () => boolean {
+    const subscriber = request as SubscriberRef & SubscriberQuery;
+    this.authorize(call, 'heartbeat', request);
+    return this.hosted.renewerOf(applicationOf(subscriber), subscriberOf(subscriber, call));
   }
 
   /** Reads or long-polls a configuration. With `subscribing`, the caller stays a subscriber for a while after the answer. */

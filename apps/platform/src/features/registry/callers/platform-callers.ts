@@ -46,6 +46,8 @@ interface TrackedCallers {
 @Injectable()
 export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
   readonly #services = new Map<string, TrackedCallers>();
+  /** Each of these functions adds the streams and reports of a service that nobody has asked for yet. */
+  readonly #sources = new Map<string, () => void>();
   readonly #proxies = new Set<ProxyCaller>();
   readonly #stopSweeping: () => void;
   /** The TTL of this platform's DNS answers; 0 if it serves none. */
@@ -88,6 +90,12 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
       streams.delete(caller);
       if (absentMs < RECONNECT_MS) this.sawRead(service, kind, name, kind === 'poll' ? READ_MS : RECONNECT_MS);
     };
+  }
+
+  /** Calls `introduce` before the callers of the service are listed, until the returned function is called. */
+  addSource(service: string, introduce: () => void): () => void {
+    this.#sources.set(service, introduce);
+    return () => this.#sources.delete(service);
   }
 
   addProxy(proxy: ProxyCaller): () => void {
@@ -144,6 +152,7 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
   }
 
   callersOf(service: string, question: CallerQuestion): CallerAnswer {
+    this.#sources.get(service)?.();
     const { readers = [], streams = [] } = this.#services.get(service) ?? {};
     const nowMs = this.clock.nowMs();
     const rows = [...this.#proxies].flatMap((proxy) => proxy.describe(service, question) ?? []);
@@ -198,6 +207,7 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
   }
 
   edges(): CallEdge[] {
+    for (const introduce of this.#sources.values()) introduce();
     const nowMs = this.clock.nowMs();
     const edges = [...this.#proxies].flatMap((proxy) => proxy.edges());
     const serviceOf = this.#serviceFinder();

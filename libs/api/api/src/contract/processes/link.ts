@@ -116,8 +116,6 @@ export interface LinkIgnoredFields {
 
 /** The news for a process. */
 export interface LinkAnswer {
-  /** The sequence number of the message. Only an answer on a WebSocket has it. */
-  readonly sequence?: number | undefined;
   /** Whether the platform reaches the ensemble. */
   readonly isCurrent: boolean;
   /** A lease that is neither here nor in `gone` still waits for the ensemble. */
@@ -145,8 +143,7 @@ export const LINK: Feature<LinkOperations> = {
     exchange: {
       id: 'exchangeOnLink',
       summary: 'Renew, report and wait for news: the one long poll of a process',
-      description:
-        'Each part requires what its own route requires. One that fails does not fail the others. A GET upgrades to a WebSocket with the same messages.',
+      description: 'Each part requires what its own route requires. One that fails does not fail the others.',
       http: 'POST /v1/link',
       input: LinkMessageDto,
       role: 'reader',

@@ -106,13 +106,7 @@ export class LinkCarrier implements SocketListener {
    * The promise rejects with a `ProblemError`.
    */
   prepare(timeoutMs: number, hasNews: () => boolean, signal: AbortSignal): Promise<void> | undefined {
-    // A socket with a waiting message is kept, because hanging up on that tells the platform that the process has ended.
-    if (
-      this.#socket !== undefined &&
-      this.#exchange === undefined &&
-      !this.#sockets.hasCurrentCredentials(this.#socket)
-    )
-      this.#closeSocket();
+    this.#closeIfOutdated();
     const mustPoll = this.#connection.clock.nowMs() < this.#pollsUntilMs;
     if (this.#socket !== undefined || mustPoll || (!this.#mayUpgrade && this.#lastUrl === undefined)) return undefined;
     const opening = this.#mayUpgrade ? this.#sockets.upgrade(PATH, timeoutMs) : this.#dial(timeoutMs, hasNews, signal);
@@ -139,9 +133,9 @@ export class LinkCarrier implements SocketListener {
   }
 
   onText(text: string): void {
-    let answer: LinkAnswer;
+    let answer: LinkAnswer & { readonly sequence?: number };
     try {
-      answer = JSON.parse(text) as LinkAnswer;
+      answer = JSON.parse(text) as typeof answer;
     } catch {
       return this.onClose('refused');
     }
@@ -167,6 +161,15 @@ export class LinkCarrier implements SocketListener {
     this.#closeSocket();
     if (ending === 'refused' || !hasServed) this.#pollFor(POLL.minMs);
     exchange?.onInterrupted();
+  }
+
+  /** A socket with a waiting message is kept, because hanging up on that tells the platform that the process has ended. */
+  #closeIfOutdated(): void {
+    if (this.#socket === undefined || this.#exchange !== undefined) return;
+    if (this.#sockets.hasCurrentCredentials(this.#socket)) return;
+    this.#closeSocket();
+    // A function that makes a new token for each call would otherwise cost a connection for each message.
+    if (this.#connection.clock.nowMs() - this.#openedAtMs < PROVEN_MS) this.#pollFor(POLL.minMs);
   }
 
   /** A token that cannot be read fails the next message, where the error can be reported. */
