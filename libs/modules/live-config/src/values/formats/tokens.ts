@@ -51,7 +51,7 @@ const yaml: TokenReader = (text) => {
       Node(_key, node: Node, path) {
         tokens.push(other(`${path.length} ${node.tag ?? ''}`), other(node.anchor ?? ''));
         if (!isScalar(node)) return void tokens.push(other(isAlias(node) ? node.source : '['));
-        const value = String(node.value ?? '');
+        const value = typeof node.value === 'string' ? node.value : (node.source ?? '');
         const isInFlow = path.some((above) => isCollection(above) && above.flow === true);
         // Without quotes, PyYAML ends a scalar at a tab, and within brackets also at a question mark.
         const isCut = value.includes('\t') || (isInFlow && /\?|^:/u.test(value));

@@ -70,7 +70,7 @@ class MarkedFile {
     this.#pieces = pieces;
     this.#syntax = syntax;
     this.#holes = pieces.filter(isHole);
-    const own = pieces.filter((piece) => !isHole(piece)).join('');
+    const own = pieces.filter((piece) => typeof piece === 'string').join('');
     let prefix = 71_830_000;
     while (own.includes(String(prefix))) prefix += 1;
     this.#markerPattern = new RegExp(`${prefix}(\\d{${INDEX_DIGITS}})`, 'g');
