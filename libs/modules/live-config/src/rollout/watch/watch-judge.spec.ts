@@ -160,9 +160,9 @@ describe.each([1, 2, 5])('after several releases on %d replicas, the watch', (co
 
 it('goes on with another replica if a deployment replaces that of the experiment', () => {
   const replace = (fleet: SimulatedFleet): void => {
-    if (fleet.secondsBack !== 5) return;
+    if (fleet.secondsBack !== 5 || fleet.replicas.some(({ name }) => name === 'web-new')) return;
     fleet.replicas = fleet.replicas.filter(({ release }) => release === 2);
-    if (fleet.replicas.length < 3) fleet.start('web-new');
+    fleet.start('web-new');
   };
   const ended = watch(3, ({ release }) => ({ 'POST /pay': release === 2 }), replace);
   expect([ended.restores, ended.second < 180]).toEqual([1, true]);
