@@ -13,6 +13,7 @@ type Request = (
 ) => Promise<unknown>;
 
 const instance = { id: 'p1', address: '127.0.0.7' };
+const NO_SOCKETS = { load: () => Promise.reject(new Error('this platform only polls')) };
 
 /** Serves the link by the heartbeats of a platform that knows only single routes. */
 const withLink =
@@ -40,7 +41,7 @@ const withLink =
 
 async function register(request: Request, fields = instance): Promise<LeasedRegistration> {
   const connection = new Connection(
-    { request: withLink(request) } as unknown as PlatformClient,
+    { request: withLink(request), sockets: NO_SOCKETS } as unknown as PlatformClient,
     HostClock.system,
     () => 0.5,
     'ada',
