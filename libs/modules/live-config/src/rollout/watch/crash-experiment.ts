@@ -41,6 +41,9 @@ export class CrashExperiment implements Experiment {
   #chosen: string | undefined;
   /** The replica that has survived without the changes, and runs the release again. */
   #returned: string | undefined;
+  /** Whether a later release has come, which may have repaired the crashes that began the suspicion. */
+  #hasNewValues = false;
+  #hasCrashedSinceReturn = false;
 
   constructor(private readonly setup: CrashSetup) {}
 
@@ -57,7 +60,7 @@ export class CrashExperiment implements Experiment {
   }
 
   noteNewValues(): void {
-    // The investigation ends this experiment at any release that a replica may read.
+    this.#hasNewValues = true;
   }
 
   step(sides: Sides): Result | undefined {
@@ -88,11 +91,13 @@ export class CrashExperiment implements Experiment {
 
   #judgeReturn({ crashedRest, ms, rest }: Sides): Result | undefined {
     if (crashedRest.some(({ instanceId }) => instanceId === this.#returned)) return HELPED;
+    this.#hasCrashedSinceReturn ||= crashedRest.length > 0;
     const survivalMs = Math.max(RECOVERED_MS, this.setup.suspicion.survivalMs!);
     const own = rest.filter(({ name }) => name === this.#returned);
     if (this.#findSurvivor(own, ms, survivalMs) !== undefined) return ENDED;
-    // The replica may have restarted under another name. Processes have crashed with the changes, and nothing speaks for those.
-    return this.#phaseMs >= survivalMs + RECOVERED_MS ? HELPED : undefined;
+    if (this.#phaseMs < survivalMs + RECOVERED_MS) return undefined;
+    // The replica may have restarted under another name. Processes have crashed with these values, and nothing speaks for them.
+    return !this.#hasNewValues || this.#hasCrashedSinceReturn ? HELPED : ENDED;
   }
 
   /** A crash may be recorded only after half a minute, so a replica must be heard to count as alive. */

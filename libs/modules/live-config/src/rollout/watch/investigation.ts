@@ -135,9 +135,11 @@ export class Investigation {
     const read = (round.releases ?? []).filter(({ isUnread, release }) => !isUnread && release > this.#lastRelease);
     this.#lastRelease = round.watch.release;
     this.#undo = undoOf(this.#test.without, round);
-    if (read.some(({ release }) => this.#undo.without.includes(release))) this.#experiment.noteNewValues();
-    // Crashes have no rest that would show whether the later release has repaired them.
-    const mayBeRepaired = this.suspicion.kind === 'crash' && read.length > 0;
+    // Crashes have no rest that would show whether a later release has repaired them. Only a replica that crashes again shows that.
+    const followsCrashes = this.suspicion.kind === 'crash' && read.length > 0;
+    const changesTestedKeys = read.some(({ release }) => this.#undo.without.includes(release));
+    if (followsCrashes || changesTestedKeys) this.#experiment.noteNewValues();
+    const mayBeRepaired = followsCrashes && !this.suspicion.isRepeatable;
     const hasGainedSecret = this.#replacesSecret(round) && !this.#test.without.some((each) => each.replacesSecret);
     return this.#undo.without.length > 0 && !mayBeRepaired && !hasGainedSecret;
   }

@@ -313,6 +313,25 @@ describe.each(['the same name', 'a new name'])('if a process restarts under %s, 
     expect([ended.status, ended.restores, ended.secondsBack]).toEqual(['passed', undefined, 0]);
   });
 
+  it.each([
+    ['undoes a release that crashes', Infinity, [2]],
+    ['keeps a release that another key has repaired during the experiment', 45, undefined],
+  ])('%s, although a bot releases every 10 s', (_title, repairedAtS, undoes) => {
+    const fleet = new SimulatedFleet(3);
+    const ended = fleet.run(
+      () => undefined,
+      () => {
+        if (fleet.second > 0 && fleet.second < 400 && fleet.second % 10 === 0) fleet.release({ name: 'counter' });
+        if (fleet.second >= repairedAtS) return;
+        for (const replica of fleet.alive.filter((each) => fleet.has(each, 2) && fleet.second - each.sinceS >= 4)) {
+          replica.diedAtS = fleet.second;
+          fleet.start(naming === 'a new name' ? `${replica.name}+` : replica.name);
+        }
+      },
+    );
+    expect([ended.undoes, undoes === undefined || fleet.second < 300]).toEqual([undoes, true]);
+  });
+
   it('undoes a release that crashes, and not the unrelated one that has followed', () => {
     const ended = crash(3, (replica, second, fleet) => fleet.has(replica, 2) && second - replica.sinceS >= 4, 9);
     expect([ended.undoes, ended.restores]).toEqual([[2], undefined]);
