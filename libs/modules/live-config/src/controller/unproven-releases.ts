@@ -8,7 +8,7 @@ import { CONTROLLER } from '../plan/supplies.js';
 import { readChange, resolveRevert } from '../plan/undo.js';
 import { sha256 } from '../records/content.js';
 import type { ReleaseRecord, ReleaseRef } from '../records/record.js';
-import { baselineOf, releasesInWords, type ReleaseWatch } from '../records/release-watch.js';
+import { baselineOf, releasesInWords, type ReleaseWatch, unprovenOf } from '../records/release-watch.js';
 import type { Fleet } from '../rollout/groups.js';
 import type { ChangedKey, WatchedRelease } from '../rollout/watch/changes.js';
 import type { Undo } from '../rollout/watch/investigation.js';
@@ -34,7 +34,8 @@ export interface UnprovenSources {
 }
 
 /** A release with its keys. It has no values, because the controller keeps it in memory. */
-interface Entry extends Omit<WatchedRelease, 'isUnread'> {
+interface Entry extends Omit<WatchedRelease, 'isFinal' | 'isUnread'> {
+  readonly isEmergency: boolean;
   /** The profile of each changed document. */
   readonly profiles: readonly (string | undefined)[];
 }
@@ -80,8 +81,15 @@ export class UnprovenReleases {
       !subscribers.some(({ profiles }) => profiles.includes(profile));
     const isUnread = ({ keys, profiles }: Entry): boolean =>
       profiles.every(isUnused) || keys.every(({ name }) => name !== '' && declared.isUnread(name));
+    // An emergency that has named a time for its watch has asked to be judged.
+    const isFinal = ({ isEmergency, release }: Entry): boolean =>
+      isEmergency && !unprovenOf(watch).some((each) => each.release === release && each.isAwaited === true);
     const changing = [...entries.values()].filter(({ profiles }) => profiles.length > 0).reverse();
-    return (this.#releases = changing.map((entry) => ({ ...entry, isUnread: isUnread(entry) })));
+    return (this.#releases = changing.map((entry) => ({
+      ...entry,
+      isUnread: isUnread(entry),
+      isFinal: isFinal(entry),
+    })));
   }
 
   async #readEntry(release: number, signal: AbortSignal): Promise<Entry | undefined> {
@@ -98,7 +106,7 @@ export class UnprovenReleases {
     return {
       release,
       parent: record.parent,
-      isUndo: record.author === CONTROLLER && record.emergency === true,
+      isEmergency: record.emergency === true,
       keys: change.map((key) => describeKey(key, encrypted.has(key.document))),
       profiles: record.changes.map(({ profile }) => profile),
     };

@@ -80,3 +80,26 @@ it('finds the bad change of an application although its defaults change too, and
   await serve(60);
   expect([valuesOf('table'), valuesOf('region')]).toEqual([Array(3).fill('stock'), Array(3).fill('east')]);
 });
+
+const setInEmergency = (name: string, text: string) =>
+  stage.runFor(500, store.publish({ scope: SCOPE, changes: [], edits: [{ name, text }], emergency: 'an incident' }));
+
+it('still undoes a bad change after an emergency, whose old secret no replica gets again', async () => {
+  await set('table', 'stok');
+  await serve(5);
+  await setInEmergency('password', 'fresh');
+  await serve(1);
+  const passwords = new Set<unknown>();
+  await serve(200, () => {
+    for (const password of valuesOf('password')) passwords.add(password);
+    return isRepaired();
+  });
+  expect([valuesOf('table'), [...passwords]]).toEqual([Array(3).fill('stock'), ['fresh']]);
+});
+
+it('keeps an emergency that fails requests on purpose, and the harmless change before it', async () => {
+  await set('banner', 'spring');
+  await setInEmergency('table', 'stok');
+  await serve(240);
+  expect([valuesOf('table'), valuesOf('banner')]).toEqual([Array(3).fill('stok'), Array(3).fill('spring')]);
+});

@@ -168,8 +168,8 @@ export function suspendWatch(watch: ReleaseWatch | undefined): ReleaseWatch | un
   return { ...withoutVerdict(watch!), goingBack: undefined, survey: undefined, endsAtMs: undefined };
 }
 
-/** Returns the watch of the changes that remain unproven after the controller has undone others. */
-export function watchAfterUndo(watch: ReleaseWatch, release: number, base: number): ReleaseWatch {
+/** Returns the watch of the changes that remain unproven after an emergency, such as the controller's undoing of others. */
+export function watchAfterEmergency(watch: ReleaseWatch, release: number, base: number): ReleaseWatch {
   const { countsFrom, observedMs, passedAfter, survey } = watch;
   const earlier = unprovenOf(watch);
   const unproven = [...withRoomForOne(earlier), { release, leftMs: earlier.at(-1)!.leftMs }];

@@ -16,8 +16,8 @@ export interface WatchedRelease {
   readonly keys: readonly ChangedKey[];
   /** Whether it is known that no running replica reads one of its keys. */
   readonly isUnread: boolean;
-  /** Whether the controller has made it to undo a bad change. */
-  readonly isUndo?: boolean | undefined;
+  /** Whether it is an emergency, such as the undoing of a bad change, whose keys no test may take back. */
+  readonly isFinal?: boolean | undefined;
 }
 
 /** One release, or several whose keys overlap, so that none of them can be undone without the others. */
@@ -67,8 +67,8 @@ function netKeysOf(releases: readonly WatchedRelease[]): ChangedKey[] {
  */
 export function changesOf(releases: readonly WatchedRelease[]): Change[] {
   const changes = joinOverlapping(releases).flatMap((joined): Change[] => {
-    // The bad change may have left the watch before its undoing does, and no test must bring it back.
-    const group = joined.slice(joined.findLastIndex(({ isUndo }) => isUndo === true) + 1);
+    // The values before an emergency are those of its incident, so no test may bring them back.
+    const group = joined.slice(joined.findLastIndex(({ isFinal }) => isFinal === true) + 1);
     const keys = netKeysOf(group);
     if (keys.length === 0) return [];
     const replacesSecret = keys.some(({ wasSecret }) => wasSecret);

@@ -10,10 +10,10 @@ import {
   type ReleaseWatch,
   startWatch,
   suspendWatch,
-  watchAfterUndo,
+  watchAfterEmergency,
 } from '../../records/release-watch.js';
 
-/** An emergency or a rollback ends a watch, and has none unless it asks for one, because undoing it would bring the incident back. */
+/** An emergency or a rollback is not watched unless it asks for that, because undoing it would bring the incident back. */
 export const isUnwatched = ({ emergency, rollbackOf }: ReleaseRecord, { watchMs }: JudgingOptions): boolean =>
   (emergency ?? rollbackOf) !== undefined && watchMs === undefined;
 
@@ -27,8 +27,10 @@ export function watchAfter(
   if (record.isTest === true) return watch;
   if (isStaged) return suspendWatch(watch);
   const isAutomaticUndo = author === CONTROLLER && emergency === true;
+  // An emergency, such as the rotation of a leaked key, proves nothing about the changes before it.
+  const isEmergencyChange = rollbackOf === undefined && isUnwatched(record, judging);
   const leavesUnproven = watch !== undefined && isOpen(watch) && (rollbackOf ?? Infinity) > baselineOf(watch);
-  if (isAutomaticUndo && leavesUnproven) return watchAfterUndo(watch, release, parent);
+  if ((isAutomaticUndo || isEmergencyChange) && leavesUnproven) return watchAfterEmergency(watch, release, parent);
   if (isUnwatched(record, judging)) return undefined;
   if (changes.length === 0) return continueWatch(watch, release);
   return startWatch(release, parent, judging, (emergency ?? rollbackOf) === undefined ? watch : undefined);
