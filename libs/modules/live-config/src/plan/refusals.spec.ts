@@ -28,6 +28,7 @@ const FLAG =
 it.each([
   ['version: 1.10', 'would lose its spelling'],
   ['rate-limiter: { version: 1.20 }', 'would lose its spelling'],
+  ['apiVersion: 0.10', 'would lose its spelling'],
   ['generate: 3.10', 'would lose its spelling'],
   ['commit: [12e3]', 'would lose its spelling'],
   ['express: off', 'is a boolean'],
@@ -43,6 +44,11 @@ it.each([
   await publish('express: true');
   await expect(stage.run(store.planRelease(request(content)))).rejects.toThrow(message);
   await expect(publish(content)).rejects.toThrow(message);
+});
+
+it('takes a fraction in any spelling', async () => {
+  await publish('width: 0.50\nlr: 1e-3\nbetas: [.9, 0.]');
+  expect(await values()).toEqual({ width: 0.5, lr: 0.001, betas: [0.9, 0] });
 });
 
 it("refuses TOML's quoted key beside the same dotted one", async () => {

@@ -30,7 +30,10 @@ const OLD_FALSE = /\b(?:[Oo]ff|[Nn]o)\b/u;
 const NAMES_WORD = /\bbanner-mode$|^\/logging[./]level\b/u;
 const NAMES_VARIANT = /^\/(?:flags|\$evaluators)\b.*\/(?:defaultVariant$|targeting\/|\d)/u;
 /** Nothing but a number is written with such an exponent, and `1.0` is the same version as `1`. */
-const NOTHING_LOST = /^-?(?:\d\.\d+e[-+]\d+|\d+\.0+)$/iu;
+const NOTHING_LOST = /^-?(?:\d\.\d+e[-+]\d+|\d+\.0*)$/iu;
+/** Below 1, as in `0.50` and `1e-3`, a number is a fraction, unless its key says otherwise. */
+const FRACTION = /^-?(?:0?\.\d+|\d+(?:\.\d*)?e-\d+)$/iu;
+const NAMES_VERSION = /(?:version|release|tag)s?(?:\/\d+)?$/iu;
 const MAY_BE_DOUBTFUL = /null|~|:\s*$|fractional|"(?:true|false)"|'(?:true|false)'|\b(?:yes|no|on|off)\b/imu;
 
 export interface Surroundings {
@@ -172,9 +175,7 @@ export async function checkSpelling(
   const texts = await textsOf(document, scope);
   const misread = [...leavesOf(await valuesOf(document, scope))].filter(([pointer, value]) =>
     typeof value === 'number'
-      ? String(value) !== texts.get(pointer) &&
-        !namesQuantity(pointer) &&
-        !NOTHING_LOST.test(texts.get(pointer) as string)
+      ? losesSpelling(pointer, value, texts.get(pointer) as string)
       : typeof value === 'string' &&
         texts.get(pointer) === 'false' &&
         OLD_FALSE.test(value) &&
@@ -193,6 +194,11 @@ export async function checkSpelling(
         : 'is a boolean in YAML 1.1, but would arrive as a string, which counts as true; write false, or put it in quotes',
     );
   }
+}
+
+function losesSpelling(pointer: string, value: number, text: string): boolean {
+  const isFraction = FRACTION.test(text) && !NAMES_VERSION.test(pointer);
+  return String(value) !== text && !namesQuantity(pointer) && !NOTHING_LOST.test(text) && !isFraction;
 }
 
 const textsOf = async (document: EncryptableDocument, scope: Scope): Promise<Map<string, ConfigValue>> =>

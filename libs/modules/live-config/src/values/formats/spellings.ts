@@ -19,7 +19,7 @@ export interface Spellings {
 
 /** Most documents have no such scalar, and this pattern saves parsing them again. */
 const MAY_HAVE_SPELLINGS =
-  /(?:^|[\s[{,])(?:yes|no|on|off|y|n|[-+]?(?:0\w|\.\w|\d+[_:e-]|\d*\.(?:\d*0\b|\d*e|\d{9}|\s|$)|\d{16})[\w.:+-]*|\+\d+|(?:\d+|true|false|null):)(?![\w.])/imu;
+  /(?:^|[\s[{,])(?:yes|no|on|off|y|n|[-+]?(?:0\w|\.\w|\d+[_:e-]|\d*\.(?:\d*0\b|\d*e|\d{9}|[\s,\]}]|$)|\d{16})[\w.:+-]*|\+\d+|(?:\d+|true|false|null):)(?![\w.])/imu;
 /** No YAML scalar without quotes can have this character. */
 const MARK = '\0';
 
