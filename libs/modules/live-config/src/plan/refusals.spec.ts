@@ -253,11 +253,12 @@ describe('with running replicas', () => {
   });
 
   it.each([
-    ['rejected', ['failsIn: ab', 'failsIn: ab\nn: 1'], { failsIn: '' }],
-    ['good', ['failsIn: x', 'failsIn: ab'], { failsIn: 'x' }],
+    ['rejected', ['failsIn: ab', 'failsIn: ab\nn: 1'], { failsIn: '' }, []],
+    // The good release has not passed its watch yet, so the controller keeps its scope.
+    ['good', ['failsIn: x', 'failsIn: ab'], { failsIn: 'x' }, ['shop,cart']],
   ])(
     'goes back to values that replicas accept if a rejected release follows a %s one at once',
-    async (_, texts, left) => {
+    async (_, texts, left, watched) => {
       const controller = await start();
       await stage.run(controller.stop());
       for (const text of texts) await publish(text);
@@ -265,7 +266,7 @@ describe('with running replicas', () => {
       next.start();
       await stage.pass(10_000);
       expect(await values()).toEqual(left);
-      expect(await stage.run(client.children('/corral/config/_rollouts').catch(() => []))).toEqual([]);
+      expect(await stage.run(client.children('/corral/config/_rollouts').catch(() => []))).toEqual(watched);
       await stage.run(next.stop());
     },
   );

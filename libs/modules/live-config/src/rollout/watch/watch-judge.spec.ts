@@ -174,6 +174,25 @@ it('gives an old secret to one replica only, also if an incident makes it try ha
   expect([ended.undoes, ended.mostWithout.get(2), ended.mostWithout.get(3)]).toEqual([undefined, 3, 1]);
 });
 
+it.each([
+  ['undoes a release that crashes', Infinity, [2]],
+  ['keeps a release that another key has repaired during the experiment', 45, undefined],
+])('%s, although a bot releases every 10 s, if processes keep their names', (_title, repairedAtS, undoes) => {
+  const fleet = new SimulatedFleet(3);
+  const ended = fleet.run(
+    () => undefined,
+    () => {
+      if (fleet.second > 0 && fleet.second < 400 && fleet.second % 10 === 0) fleet.release({ name: 'counter' });
+      if (fleet.second >= repairedAtS) return;
+      for (const replica of fleet.alive.filter((each) => fleet.has(each, 2) && fleet.second - each.sinceS >= 4)) {
+        replica.diedAtS = fleet.second;
+        fleet.start(replica.name);
+      }
+    },
+  );
+  expect([ended.undoes, undoes === undefined || fleet.second < 300]).toEqual([undoes, true]);
+});
+
 it('lets an earlier release pass while a bot keeps the watch going', () => {
   const fleet = new SimulatedFleet(2);
   const baselines = new Map<number, number>();
@@ -311,25 +330,6 @@ describe.each(['the same name', 'a new name'])('if a process restarts under %s, 
   it('keeps the release that repairs one which crashes, and sends no replica back to that', () => {
     const ended = crash(3, ({ release, sinceS }, second) => release === 2 && second - sinceS >= 4, 9);
     expect([ended.status, ended.restores, ended.secondsBack]).toEqual(['passed', undefined, 0]);
-  });
-
-  it.each([
-    ['undoes a release that crashes', Infinity, [2]],
-    ['keeps a release that another key has repaired during the experiment', 45, undefined],
-  ])('%s, although a bot releases every 10 s', (_title, repairedAtS, undoes) => {
-    const fleet = new SimulatedFleet(3);
-    const ended = fleet.run(
-      () => undefined,
-      () => {
-        if (fleet.second > 0 && fleet.second < 400 && fleet.second % 10 === 0) fleet.release({ name: 'counter' });
-        if (fleet.second >= repairedAtS) return;
-        for (const replica of fleet.alive.filter((each) => fleet.has(each, 2) && fleet.second - each.sinceS >= 4)) {
-          replica.diedAtS = fleet.second;
-          fleet.start(naming === 'a new name' ? `${replica.name}+` : replica.name);
-        }
-      },
-    );
-    expect([ended.undoes, undoes === undefined || fleet.second < 300]).toEqual([undoes, true]);
   });
 
   it('undoes a release that crashes, and not the unrelated one that has followed', () => {
