@@ -217,7 +217,7 @@ export class Publisher {
     draft: Draft,
   ): Promise<boolean> {
     const { preflight, reader } = this.#in;
-    const asking = preflight.askBeforeRelease({ scope, release: record.release, draft }, signal);
+    const asking = preflight.ask({ scope, release: record.release, draft }, undefined, signal);
     const { report, silentApplications = [] } = (await asking.catch(unlessDenied)) ?? {};
     const { accepted = [], rejected = [], unknown = [] } = report ?? {};
     if (rejected.length > 0) {

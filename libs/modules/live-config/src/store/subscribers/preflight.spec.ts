@@ -108,15 +108,15 @@ it('lets a release pass one frozen replica', async () => {
   expect((await stage.runFor(5500, store.publish(request('percent: 60')))).release.release).toBe(2);
 });
 
-it('does not make a release wait for a replica that cannot validate', async () => {
-  const cutOff = await stage.client();
-  stage.subscribe(cutOff, { instanceId: 'unchecked' });
+it('refuses what a replica rejects whose validation is partial, as that of a template is', async () => {
+  const subscription = stage.subscribe(client, { instanceId: 'template', validators: atMost(50) });
   await stage.pass(1000);
-  stage.ensemble.cut(cutOff);
   const acks = '/corral/config/shop/cart/acks';
   const path = `${acks}/${(await stage.run(client.children(acks)))[0]!}`;
   const ack = JSON.parse(String((await stage.run(client.get(path))).data)) as { details: object };
   const details = { ...ack.details, abilities: { countsRequests: false, validates: false } };
   await stage.run(client.set(path, JSON.stringify({ ...ack, details })));
-  expect((await stage.runFor(50, store.publish(request('percent: 60')))).release.release).toBe(2);
+  const refused = store.publish(request('percent: 60')).catch((error: Error) => error.message);
+  expect(await stage.runFor(1000, refused)).toContain('template would reject percent: must be at most 50');
+  expect(subscription.get('percent')).toBeUndefined();
 });

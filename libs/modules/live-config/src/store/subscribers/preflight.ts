@@ -48,9 +48,6 @@ export interface PreflightOutcome {
   readonly silentApplications: readonly string[];
 }
 
-const answersPreflights = ({ details }: Ack): boolean => details !== undefined;
-const canValidate = (ack: Ack): boolean => answersPreflights(ack) && ack.details?.abilities?.validates !== false;
-
 /** A release that was checked but not made. */
 export interface PreflightSubject {
   readonly scope: Scope;
@@ -77,22 +74,8 @@ export class Preflight {
     this.#subscribers = subscribers;
   }
 
-  /** Asks every instance that answers preflights, for a person who wants to know. */
-  async ask(candidate: PreflightSubject, timeoutMs = TIMEOUT_MS, signal?: AbortSignal): Promise<PreflightReport> {
-    return (await this.#ask(candidate, answersPreflights, timeoutMs, signal)).report;
-  }
-
-  /** Asks only the instances that can validate, because every release waits for the answers. */
-  askBeforeRelease(candidate: PreflightSubject, signal?: AbortSignal): Promise<PreflightOutcome> {
-    return this.#ask(candidate, canValidate, TIMEOUT_MS, signal);
-  }
-
-  async #ask(
-    candidate: PreflightSubject,
-    isAsked: (ack: Ack) => boolean,
-    timeoutMs: number,
-    signal: AbortSignal | undefined,
-  ): Promise<PreflightOutcome> {
+  /** An instance whose validation is partial is asked too, because its rejection counts, as when a template cannot take a value. */
+  async ask(candidate: PreflightSubject, timeoutMs = TIMEOUT_MS, signal?: AbortSignal): Promise<PreflightOutcome> {
     const { scope, release, draft } = candidate;
     const defaults = candidate.defaults && {
       release: candidate.defaults.release,
@@ -102,7 +85,7 @@ export class Preflight {
     const which = scope.application === undefined ? 'defaults' : 'own';
     const request = encodePreflightRequest({ id, which, release, documents: draft.documents, defaults });
     const acks = await this.#subscribers.acks(scope, signal);
-    const pending = new Set([...acks].flatMap(([path, ack]) => (isAsked(ack) ? [path] : [])));
+    const pending = new Set([...acks].flatMap(([path, { details }]) => (details === undefined ? [] : [path])));
     if (pending.size > 0) {
       // The contents are stored so that the instances can read them. No release refers to them, so the collector removes them later.
       for (const one of [candidate, candidate.defaults].filter((each) => each !== undefined)) {
