@@ -16,3 +16,15 @@ it.each([
   const scope = { namespace: 'shop', application: 'web' };
   expect(new RejectionTrial().step(scope, { record, offer }, new Map([['web', [replica]]]), 0)).toEqual(verdict);
 });
+
+it.each([
+  ['without-profile', []],
+  ['eu.and.prod', ['prod', 'eu']],
+])('withdraws a change of the implied profile %s that its replicas reject', (profile, profiles) => {
+  const record = { ...EMPTY_RECORD, release: 3, changes: [{ name: 'main', profile, kind: 'changed' as const }] };
+  const failed = { release: 3, defaultsRelease: 0, error: 'crash' };
+  const replica = { instanceId: 'a', profiles, release: 2, defaultsRelease: 0, failed } as unknown as Ack;
+  const scope = { namespace: 'shop', application: 'web' };
+  const verdict = new RejectionTrial().step(scope, { record, offer: record }, new Map([['web', [replica]]]), 0);
+  expect(verdict).toEqual({ rejectedBy: 'a' });
+});

@@ -12,6 +12,7 @@ import { WatchJudge } from '../rollout/watch/watch-judge.js';
 import type { ConfigStore } from '../store/config-store.js';
 import type { Rollouts } from '../store/publishing/rollouts.js';
 import { answerOf, releaseOf } from '../store/subscribers/acknowledgement.js';
+import { seesProfile } from '../values/effective.js';
 import { ConflictError, LiveConfigError } from '../values/errors.js';
 import { describeScope, type Scope } from '../values/names.js';
 import { type AudienceSources, readAudience } from '../znodes/read-audience.js';
@@ -243,8 +244,7 @@ export class RejectionTrial {
     const undecided = new Set<string>();
     for (const [application, replicas] of fleet) {
       for (const replica of replicas) {
-        if (!record.changes.some(({ profile }) => profile === undefined || replica.profiles.includes(profile)))
-          continue;
+        if (!record.changes.some(({ profile }) => seesProfile(replica.profiles, profile))) continue;
         const answer = answerOf(replica, scope, record.release);
         // A replica that has never started may reject everything, and must not lead Corral back through the whole history.
         if (offer.release !== record.release && releaseOf(scope, replica) === 0) continue;

@@ -17,6 +17,7 @@ import type { Commit } from '../store/publishing/commit.js';
 import type { ReleaseWriter } from '../store/publishing/release-writer.js';
 import type { Subscribers } from '../store/subscribers/subscribers.js';
 import { budgetOf } from '../values/background/run-in-background.js';
+import { seesProfile } from '../values/effective.js';
 import { isEncrypted } from '../values/encryption/encrypted-value.js';
 import type { KeyRing } from '../values/encryption/key-ring.js';
 import { looksSecret } from '../values/encryption/secret-names.js';
@@ -76,9 +77,7 @@ export class UnprovenReleases {
     const declared = await this.sources.subscribers.declaredKeys(this.scope, signal);
     const subscribers = [...fleet.values()].flat();
     const isUnused = (profile: string | undefined): boolean =>
-      profile !== undefined &&
-      subscribers.length > 0 &&
-      !subscribers.some(({ profiles }) => profiles.includes(profile));
+      subscribers.length > 0 && !subscribers.some(({ profiles }) => seesProfile(profiles, profile));
     const isUnread = ({ keys, profiles }: Entry): boolean =>
       profiles.every(isUnused) || keys.every(({ name }) => name !== '' && declared.isUnread(name));
     // An emergency that has named a time for its watch has asked to be judged.

@@ -103,3 +103,12 @@ it('keeps an emergency that fails requests on purpose, and the harmless change b
   await serve(240);
   expect([valuesOf('table'), valuesOf('banner')]).toEqual([Array(3).fill('stok'), Array(3).fill('spring')]);
 });
+
+it('gives the replica of an experiment a later change of a profile that it sees without naming it', async () => {
+  await set('table', 'stok');
+  await serve(200, async () => (await status()).watch?.goingBack !== undefined);
+  const changes = [{ name: 'main', profile: 'without-profile', format: 'yaml', content: 'banner: spring' }] as const;
+  await stage.runFor(500, store.publish({ scope: SCOPE, changes, force: true }));
+  await serve(4);
+  expect(valuesOf('banner')).toEqual(['spring', 'spring', 'spring']);
+});
