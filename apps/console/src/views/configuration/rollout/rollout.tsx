@@ -7,6 +7,7 @@ import { describeDuration } from '../../../common/ui/time.js';
 import { askToRollBack } from '../history/roll-back.js';
 import { ValueChanges } from '../publish/value-changes.js';
 import { APPLICATION, type Scope, subjectOf } from '../scope.js';
+import { rollbackTargetOf } from './rollback-target.js';
 import { RolloutButtons, type RolloutState } from './rollout-buttons.js';
 
 /** Shows a gradual release that is in progress, with its stages. */
@@ -243,8 +244,9 @@ interface WatchNoticeProps {
 /** Says that the release in force is being watched, or what has got worse since. */
 export function WatchNotice({ scope, watch }: WatchNoticeProps): React.JSX.Element | null {
   const [may, nowMs] = [useMay(), useNowMs()];
-  const { base, endsAtMs, goingBack, reason, release, restores, result, rollbackError, status, suspectedAtMs } = watch;
+  const { endsAtMs, goingBack, reason, release, result, rollbackError, status, suspectedAtMs } = watch;
   const { isStanding, suspectedRelease = release } = watch;
+  const target = rollbackTargetOf(watch);
   if (status === 'passed' || endsAtMs === undefined) return null;
   if (reason === undefined) {
     return (
@@ -266,8 +268,8 @@ export function WatchNotice({ scope, watch }: WatchNoticeProps): React.JSX.Eleme
           {rollbackError !== undefined && ` The automatic rollback failed with ${rollbackError}.`}
         </Text>
         {may('writer', subjectOf(scope)) && (
-          <Button size="xs" color="red" onClick={() => askToRollBack(scope, restores ?? base, release)}>
-            Roll back to release {restores ?? base} …
+          <Button size="xs" color="red" onClick={() => askToRollBack(scope, target, release)}>
+            Roll back to release {target} …
           </Button>
         )}
       </Stack>
