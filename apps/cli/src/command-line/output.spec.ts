@@ -6,7 +6,7 @@ import { load, programOf } from './program.js';
 /** The commands without `--output`, grouped by the reason. A new command needs the option, or an entry here. */
 const WITHOUT_OUTPUT = {
   'prints nothing on success': [
-    ...['set', 'delete', 'acl set', 'queue put', 'session close'],
+    ...['set', 'delete', 'acl set', 'queue put', 'session close', 'jobs resume', 'jobs forget'],
     ...['failover confirm', 'failover pause', 'failover resume', 'failover maintenance start', 'failover reseed'],
     ...['failover restart', 'config promote', 'config abort', 'config remove-subscriber'],
     ...['create', 'apply', 'enable', 'move', 'pin', 'unpin', 'pause', 'resume', 'split', 'merge'].map(
