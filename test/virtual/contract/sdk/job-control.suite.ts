@@ -26,13 +26,16 @@ describe.each(['session', 'urls'] as const)('an operator, with replicas that hav
 
   it('sees a job before its first run, pauses it, runs it by hand, and finds that in the timeline', async () => {
     const dueTimes: number[] = [];
-    const [fire] = await replicas(({ dueAtMs }) => dueTimes.push(dueAtMs), { intervalMs: 20_000 });
+    const fires = await replicas(({ dueAtMs }) => dueTimes.push(dueAtMs), { intervalMs: 20_000 });
     const declared = await status();
     expect(declared).toMatchObject({ runs: [], schedule: { kind: 'interval', intervalMs: 20_000 } });
     expect((declared.nextDueAtMs as number) - Date.now()).toBeGreaterThan(10_000);
     await act('pause', {});
     await two.stage.sleep(20_000);
-    expect([await two.stage.wait(fire!()), dueTimes]).toEqual(['paused', []]);
+    expect([await two.stage.wait(Promise.all(fires.map((fire) => fire()))), dueTimes]).toEqual([
+      ['paused', 'paused'],
+      [],
+    ]);
     const [asked] = (await act('run')).body.runs as { dueAtMs: number; state: string }[];
     await two.stage.sleep(2000);
     expect([asked!.state, dueTimes]).toEqual(['waiting', [asked!.dueAtMs]]);
@@ -62,8 +65,12 @@ describe.each(['session', 'urls'] as const)('an operator, with replicas that hav
 
   it('is told of a run that hangs, and frees the job by force', async () => {
     let runCount = 0;
-    await replicas(() => ((runCount += 1) === 1 ? new Promise(() => undefined) : undefined), { intervalMs: 8000 });
-    await two.stage.sleep(60_000);
+    const hangOnce = () => ((runCount += 1) === 1 ? new Promise(() => undefined) : undefined);
+    const [fire] = await replicas(hangOnce, { intervalMs: 10_000 });
+    for (let period = 0; period < 7; period += 1) {
+      fire!().catch(() => undefined);
+      await two.stage.sleep(period < 6 ? 10_000 : 0);
+    }
     expect(await problems()).toEqual([expect.stringMatching(/^overdue since .* has not ended/)]);
     expect(JSON.stringify(await two.as('root').get('/metrics'))).toContain('corral_platform_jobs_overdue 1');
     await act('stop', {});
@@ -75,6 +82,14 @@ describe.each(['session', 'urls'] as const)('an operator, with replicas that hav
       2,
       { problems: [], runs: [{ state: 'finished' }, { state: 'stopped' }] },
     ]);
+  });
+
+  it('sees no further run of an interval whose timer the application has cleared', async () => {
+    const bill = jest.fn();
+    const [fire] = await replicas(bill, { intervalMs: 10_000 });
+    await two.stage.wait(fire!());
+    await two.stage.sleep(25_000);
+    expect([bill.mock.calls.length, await status()]).toMatchObject([1, { problems: [], schedule: { kind: 'caller' } }]);
   });
 
   it('finds the host and the whole error of a run, and the replica that lost the claim has written nothing', async () => {

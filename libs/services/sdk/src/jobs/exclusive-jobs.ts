@@ -109,7 +109,7 @@ export class ExclusiveJobs {
         this.#warnOnce(name, 'skipped a call of a scheduled job, because the roles of this process are off');
       return Promise.resolve('off' as const).then(onSkip);
     }
-    const firing = { ...options, onSkip, sinceLastCallMs: this.#sinceLastCallMs(name) };
+    const firing = { ...options, onSkip, sinceLastCallMs: this.sinceLastCallMs(name) };
     const fired: Promise<unknown> = this.run(name, Date.now(), watched, firing).catch((error: unknown) => {
       if (!hasFailed)
         fired.catch(() =>
@@ -128,7 +128,7 @@ export class ExclusiveJobs {
     const { clock, log, state, uses } = this.#parts;
     const { hasSchedule, isScheduled, onSkip } = options;
     if (isScheduled === true && uses.roles === false) return onSkip?.('off');
-    const headStartMs = Math.min(HEAD_START_MS, this.#sinceLastCallMs(name) / 2);
+    const headStartMs = Math.min(HEAD_START_MS, this.sinceLastCallMs(name) / 2);
     this.#calledAtMs.set(name, clock.nowMs());
     if (this.#calls.has(name) || this.#attempts.has(name)) {
       void this.#attempts.get(name)?.abandonIfHung(clock.nowMs() - (this.#failsSinceMs ?? Infinity));
@@ -279,7 +279,8 @@ export class ExclusiveJobs {
     }
   }
 
-  #sinceLastCallMs(name: string): number {
+  /** The start of the process counts as a call. */
+  sinceLastCallMs(name: string): number {
     return Math.round(this.#parts.clock.nowMs() - (this.#calledAtMs.get(name) ?? this.#createdAtMs));
   }
 

@@ -25,9 +25,16 @@ export interface DeclaredJob {
   timingNow(): JobTiming;
 }
 
-/** Returns the timing of a job that a scheduler of the application calls. */
-export function timingOf({ hasSchedule, intervalMs }: ExclusiveOptions): JobTiming {
-  if (intervalMs !== undefined) return { kind: 'interval', intervalMs };
+/** A timer that is this late for its next call has been cleared. Corral asks for a replica only after a second. */
+const TIMER_LATE_MS = 500;
+
+/**
+ * Returns the timing of a job that a scheduler of the application calls. Corral cannot see such a timer, so a process stands in for it
+ * only within one period of its last call, or of its start.
+ */
+export function timingOf({ hasSchedule, intervalMs }: ExclusiveOptions, sinceLastCallMs = 0): JobTiming {
+  if (intervalMs !== undefined && sinceLastCallMs <= intervalMs + TIMER_LATE_MS)
+    return { kind: 'interval', intervalMs };
   return { kind: hasSchedule === false ? 'none' : 'caller' };
 }
 
