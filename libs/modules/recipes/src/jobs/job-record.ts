@@ -126,6 +126,8 @@ export function withRun(record: JobRecord, given: JobRun): JobRecord {
   const stored = record.runs.find(({ dueAtMs }) => dueAtMs === given.dueAtMs);
   if (stored?.state === 'finished') return record;
   if (stored?.stoppedBy !== undefined && isUnfinished(given)) return record;
+  // The report that a run has outlasted its timeout may arrive after the outcome.
+  if (given.state === 'running' && given.error !== undefined && stored?.state !== 'running') return record;
   const run: JobRun = {
     ...given,
     requestedBy: given.requestedBy ?? stored?.requestedBy,

@@ -73,8 +73,11 @@ function problemsOf(situation: JobSituation, nowMs: number): JobProblem[] {
   const { isLocked, record } = situation;
   const problems: JobProblem[] = [];
   const sinceMs = overdueSinceMs(situation, nowMs);
-  if (sinceMs !== undefined) {
-    const open = openRunOf(record);
+  const open = openRunOf(record);
+  if (isLocked && open?.error !== undefined) {
+    const text = `overdue, because ${open.error}, and ${open.process} has not ended it. If it hangs, use "corral jobs stop --force"`;
+    problems.push({ kind: 'overdue', text });
+  } else if (sinceMs !== undefined) {
     const cause =
       isLocked && open !== undefined
         ? `the run that ${open.process} began at ${timeOf(open.beganAtMs)} has not ended. If it hangs, stop it with "corral jobs stop"`

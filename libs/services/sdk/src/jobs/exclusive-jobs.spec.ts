@@ -1,5 +1,5 @@
 import { seeded } from '@corral/client/testing';
-import { pauseJob, resumeJob, statusOfJob } from '@corral/recipes/internal';
+import { pauseJob, resumeJob, statusOfJob, withRun } from '@corral/recipes/internal';
 import { HostClock } from '@corral/timing';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { FiringGrant } from './firing-grant.js';
@@ -231,6 +231,20 @@ it('fails a run at its timeout, and goes on with the next firing', async () => {
   expect(hourly.world.record.runs).toMatchObject(
     Array(2).fill({ state: 'failed', attempt: 1, error: 'the run has exceeded timeoutMs (60000)' }),
   );
+});
+
+it('reports a run that ignores its timeout, although no other firing is due', async () => {
+  const world = new JobWorld();
+  const problems = () => statusOfJob(world, Date.now()).problems!.map(({ kind }) => kind);
+  const job = () => HostClock.system.sleep(HOUR_MS);
+  void world.start('web-1').jobs.run('job', Date.now(), job, { timeoutMs: MINUTE_MS });
+  await pass(2 * MINUTE_MS);
+  const [report] = world.record.runs;
+  expect([problems(), world.isLocked]).toEqual([['overdue'], true]);
+  await pass(HOUR_MS);
+  expect(problems()).toEqual([]);
+  const failed = withRun({ ...world.record, runs: [] }, { ...report!, state: 'failed' });
+  expect(withRun(failed, report!)).toBe(failed);
 });
 
 it('gives a run back that arrives when the process has begun to stop', async () => {

@@ -9,6 +9,8 @@ import { runErrorOf } from './run-error.js';
 
 /** A run follows the orders of its job after this time. Most runs are shorter, and then cost no watch. */
 const FOLLOW_AFTER_MS = 1000;
+/** A job that has not returned this long after its timeout is reported. */
+const RETURN_MS_MAX = 5000;
 
 type Parts = Pick<DutyContext, 'clock' | 'coordination' | 'log' | 'state'>;
 type Outcome = Pick<JobRun, 'error' | 'stack' | 'state'>;
@@ -76,7 +78,13 @@ export class JobAttempt {
     ];
     if (timeoutMs !== undefined) {
       const error = `the run has exceeded timeoutMs (${timeoutMs})`;
-      stops.push(clock.background.after(timeoutMs, () => this.#cancel({ state: 'failed', error })));
+      const timeOut = (): void => {
+        stops.push(
+          clock.background.after(RETURN_MS_MAX, () => void this.#storeUnfinished({ state: 'running', error })),
+        );
+        this.#cancel({ state: 'failed', error });
+      };
+      stops.push(clock.background.after(timeoutMs, timeOut));
     }
     return () => {
       for (const stop of stops) stop();
@@ -121,11 +129,15 @@ export class JobAttempt {
   }
 
   /** Records that a shutdown interrupts the attempt, so that it does not count as a crash. Never rejects. */
-  async markInterrupted(signal: AbortSignal): Promise<void> {
+  markInterrupted(signal: AbortSignal): Promise<void> {
+    return this.#storeUnfinished({ state: 'interrupted' }, signal);
+  }
+
+  /** The attempt keeps its lock. Never rejects. */
+  async #storeUnfinished(news: Outcome, signal: AbortSignal = this.#claimed.lock.signal): Promise<void> {
     const { lock, run } = this.#claimed;
     if (this.#hasReturned || !lock.isHeld) return;
-    const interrupted: JobRun = { ...run, state: 'interrupted' };
-    await this.#logFailure(this.#parts.coordination.storeRun(this.#name, interrupted, { signal }), signal);
+    await this.#logFailure(this.#parts.coordination.storeRun(this.#name, { ...run, ...news }, { signal }), signal);
   }
 
   /**
