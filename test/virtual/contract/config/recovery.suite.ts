@@ -5,6 +5,7 @@ import { silentLogger } from '@corral/primitives';
 import { LeaseKeeper, SessionlessSubscribers } from '@corral/serving';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { TwoPlatforms } from '../support/two-platforms.js';
+import { withoutUpgrades } from '../support/without-upgrades.js';
 import { fleetOf } from './subscriber-fleet.js';
 
 const INSTANCE = { service: 'shop-cart', id: 'a', address: '127.0.0.1', port: 80 };
@@ -30,15 +31,19 @@ describe('the recovery of a fleet', () => {
   beforeEach(() => publish(1));
   afterEach(() => void jest.restoreAllMocks());
 
-  it('keeps a subscriber present with one message every 5 s', async () => {
+  it('keeps a subscriber present without a request, because its link is a socket', async () => {
     await start('remote', 'a');
     const sent = countRequests();
     await sleep(120_000);
-    expect([sent(''), (await listed()).ended]).toEqual([24, []]);
+    expect([sent(''), (await listed()).ended]).toEqual([0, []]);
   });
 
-  it('renews a subscriber with the heartbeats of its instance', async () => {
-    const api = connect();
+  it('renews a subscriber with the heartbeats of its instance, if its link is a long poll', async () => {
+    const { cluster } = two.stage;
+    const host = cluster.host();
+    const { url } = two.platforms[0];
+    const createConnection = () => withoutUpgrades(cluster.connect(url, host));
+    const api = remoteApi(two.stage.platformClient({ urls: [url], token: 'team', createConnection }, host), host);
     await two.stage.wait(
       two.stage.cluster.hold(api.config.subscribe('shop/cart', { instanceId: 'a', logger: silentLogger })),
     );

@@ -174,7 +174,9 @@ describe('after its rollout, a release', () => {
     if (what === 'an emergency') await fleet.publish(4, more as object);
     else await two.apis[1].send('POST', `${fleet.cartPath}/releases/2/rollback`, { ...more });
     const { release, watch } = await serve(failingFrom2, 70);
-    expect([release, watch]).toEqual([4, undefined]);
+    // The releases before an emergency are watched further, but it has replaced their only key, so nothing is left to test.
+    const isWatched = what === 'an emergency';
+    expect([release, watch !== undefined, watch?.goingBack]).toEqual([4, isWatched, undefined]);
   });
 
   it('fails its wait and is a problem while its suspicion stands, until the symptom ends', async () => {

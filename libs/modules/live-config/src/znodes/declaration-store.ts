@@ -55,8 +55,7 @@ export async function pruneDeclarations(
     const isSurplus = index >= UNUSED.countMax || nowMs - usedAtMs > UNUSED.ageMsMax;
     try {
       if (!used.has(id) && isSurplus) await client.delete(path, withSignal(signal));
-      if (used.has(id) && nowMs - usedAtMs > REWRITE_MS)
-        await rewrite(client, path, signal);
+      if (used.has(id) && nowMs - usedAtMs > REWRITE_MS) await rewrite(client, path, signal);
     } catch (error) {
       if (!hasCode(error, ErrorCode.noNode)) throw error;
     }
