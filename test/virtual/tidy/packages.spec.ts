@@ -125,6 +125,7 @@ describe('the lock file', () => {
 
   /** Whether a range of `engines` lets the lowest Node in. It reads what packages write: `>=18`, `^20.9 || >=22`, `18 || 20`. */
   const letsLowestIn = (range: string): boolean =>
+    range === '*' ||
     range.split('||').some((part) => {
       const [, sign, major, minor] = /^\s*(>=|\^)?\s*(\d+)(?:\.(\d+))?/.exec(part) ?? [];
       const isNewEnough = lowest.minor >= Number(minor ?? 0);

@@ -30,10 +30,12 @@ describe('a socket', () => {
   async function open(headers: Record<string, string> = { authorization: 'Bearer team' }) {
     const { url } = stage.platforms[0]!;
     const raw = stage.cluster.connect(url);
-    const socket = new WebSocket(`${url}/v1/link`, { headers, createConnection: () => raw } as object);
+    const socket = new WebSocket(`${url}/v1/link`, { headers, createConnection: () => raw });
     const seen = { frames: [] as (number | { events: { revision: string }[] })[], closeCode: 0 };
     socket.on('message', (data: Buffer, isBinary) =>
-      seen.frames.push(isBinary ? data.readUIntBE(0, 6) : JSON.parse(data.toString())),
+      seen.frames.push(
+        isBinary ? data.readUIntBE(0, 6) : (JSON.parse(data.toString()) as (typeof seen.frames)[number]),
+      ),
     );
     socket.on('close', (code) => (seen.closeCode = code)).on('error', () => undefined);
     await stage.wait(once(socket, 'open'));

@@ -131,7 +131,7 @@ export class ReleaseWatcher {
     if (ref !== undefined) judge.noteTestRelease(ref.release);
     const next = {
       ...watch,
-      goingBack: ref && { ...ref, ...test!.testers, without: test!.without, standsFor: known.release },
+      goingBack: ref && { ...ref, ...test.testers, without: test.without, standsFor: known.release },
     };
     // A release for a test changes the znode. If anyone else has released meanwhile, the judge repeats itself in its next round.
     const from = test === undefined ? watched.from : await reader.current(scope, signal);

@@ -46,7 +46,8 @@ const fingerprintOf = (placed: PlacedValue | undefined): string | undefined =>
 
 /** A plain text that only looks like a secret counts too, because that errs on the safe side. */
 function describeKey({ after, before, document, name }: KeyChange, isInEncryptedDocument: boolean): ChangedKey {
-  const texts = before === undefined ? [] : [...leavesOf(before.value)].map(([, leaf]) => String(leaf));
+  const leaves = before === undefined ? [] : [...leavesOf(before.value)];
+  const texts = leaves.map(([, leaf]) => (typeof leaf === 'string' ? leaf : JSON.stringify(leaf)));
   const wasSecret = texts.some(
     (text) => isInEncryptedDocument || isEncrypted(text) || looksSecret(name, text) || isSecret(text),
   );
