@@ -200,8 +200,7 @@ export class ProcessLink implements LinkContext, Resumable {
 
   /** @throws ProblemError if the platform has no room for the link, or is stopping */
   #take({ follows = [], sequence }: LinkMessageDto, call: Call): void {
-    if (this.lastMessage === undefined && follows.some(({ revision }) => revision !== undefined))
-      this.#dependencies.queue.noteReturn();
+    if (this.lastMessage === undefined && follows.length > 0) this.#dependencies.queue.noteReturn();
     if (follows !== this.lastMessage?.follows) this.#keepOnly(follows, sequence);
     const isCrowded = this.#dependencies.queue.isCrowded && this.ensemble.clock.nowMs() < this.#postponesUntilMs;
     for (const wanted of follows) {

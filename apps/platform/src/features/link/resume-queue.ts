@@ -39,7 +39,7 @@ export class ResumeQueue {
     return this.backlog.turns >= STARTS_PER_TURN || this.backlog.isCrowded;
   }
 
-  /** Counts a process that has come from another platform, because it is part of a crowd even if it opens no watch. */
+  /** Counts a process that is new at this platform, because it is part of a crowd even if it opens no watch. */
   noteReturn(): void {
     const nowMs = this.ensemble.clock.nowMs();
     if (nowMs - this.#returns.sinceMs > RETURNS_MS) this.#returns = { sinceMs: nowMs, count: 0 };
