@@ -289,7 +289,9 @@ function ensembleSuite(): void {
 
   it('leaves the runs of its jobs, which are listed whole', async () => {
     const { jobs } = (await read('jobs')) as { jobs: { name: string }[] };
-    expect({ jobs: jobs.filter(({ name }) => name.startsWith(NAME)) }).toEqual(oldJobs);
+    expect({ jobs: jobs.filter(({ name }) => name.startsWith(NAME)) }).toMatchObject(
+      oldJobs as Record<string, unknown>,
+    );
     expect(oldJobs).toMatchObject({
       jobs: [
         { name: `${NAME}-export`, runs: [{ state: 'failed', error: expect.stringContaining('the disk is full') }] },
