@@ -14,6 +14,14 @@ export const EXCEPTIONS: readonly Exception[] = [
     row: 'Programs of 0.6.0 are no longer supported',
     names: ['http: RouteCountsDto > recent'],
   },
+  {
+    row: "A Spring file's groups and active profile apply",
+    names: ['cli: corral config import spring > --keep-default-profile'],
+  },
+  {
+    row: 'the field `watch.endsAfterMs` is removed',
+    names: ['http: ScopeList > scopes[].watch.endsAfterMs', 'http: ScopeStatus > watch.endsAfterMs'],
+  },
 ];
 
 /** Returns a page of the last release's manual, as its reader has it after the upgrade steps. */
