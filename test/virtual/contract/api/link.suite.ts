@@ -130,7 +130,8 @@ describe('the link of a process', () => {
       const { close, registration, seen } = await startProcess(way);
       const { leaseId } = registration.instance.lease!;
       stage.platforms[0]!.simulated[fault]();
-      await release(2);
+      // The only replica cannot answer the preflight, which refuses any other release.
+      await release(2, { emergency: 'its platform has failed' });
       await addStock('b');
       await stage.sleep(9000);
       expect(seen).toMatchObject({ values: [1, 2], stock: ['a', 'b'], isStale: false });
