@@ -126,7 +126,9 @@ describe.each(LISTED.map(({ path, includes }) => [path, includes] as const))('%s
     const changes = yaml('a: {b: 2}\n');
     // A release waits up to 5 s for the answers of the subscribers.
     expect((await stage.runFor(6000, store.publish({ scope: SCOPE, changes }))).release.release).toBeGreaterThan(0);
-    await stage.runFor(6000, store.publish({ scope: { namespace: 'shop' }, changes: yaml('base: 2\n') }));
+    // The only replica of the till never answers a preflight, which refuses any other release of the defaults.
+    const defaults = { scope: { namespace: 'shop' }, changes: yaml('base: 2\n'), emergency: 'the till hangs' };
+    await stage.runFor(6000, store.publish(defaults));
     await stage.pass(2000);
     expect(subscription.current.values).toEqual({ base: 2, a: { b: 2 } });
     expect([subscription.damage, subscription.isStale]).toEqual([undefined, false]);
