@@ -79,8 +79,8 @@ const layers = {
   'live-config': {
     floor: 'module',
     home: 'libs/modules/live-config',
-    // The console applies the rule for secrets in a browser, so that file must load without the rest.
-    entries: ['secret-names'],
+    // The console applies the rules for secrets and flags in a browser, so those files must load without the rest.
+    entries: ['flag-settings', 'secret-names'],
     mayImport: ['primitives', 'model', 'client', 'recipes', 'presence', 'mesh', 'timing'],
     npm: ['ajv', 'ajv-formats', 'diff', 'dotenv', 're2js', 'smol-toml', 'yaml'],
     internal: true,
@@ -283,6 +283,7 @@ const layers = {
       '@mantine/notifications',
       '@mantine/spotlight',
       '@mdi/js',
+      '@openfeature/flagd-core',
       '@tanstack/react-query',
       '@tanstack/react-virtual',
       'codemirror',

@@ -4,6 +4,7 @@ type Row = readonly [name: string, summary: string, load: () => Promise<DefineCo
 
 const EVERYDAY: readonly Row[] = [
   ['config', 'manage application configuration', async () => (await import('./commands/config/config.js')).config],
+  ['flag', 'switch feature flags, and see their use', async () => (await import('./commands/flag/flag.js')).flag],
   [
     'service',
     'list, register and drain service instances',

@@ -5,6 +5,7 @@ export const VIEW_NAMES = [
   'calls',
   'hosts',
   'configuration',
+  'flags',
   'failover',
   'jobs',
   'sharding',

@@ -81,6 +81,7 @@ declare module './transport/http/openapi/response.decorators.js' {
     KeyMatch: config.KeyMatch;
     KeyMatches: config.KeyMatches;
     KeyTable: config.KeyTable;
+    ListedFlag: config.ListedFlag;
     ReleaseChoices: config.ReleaseChoices;
     RevealedKey: api.RevealedKey;
     LeasedInstance: api.LeaseView;

@@ -244,7 +244,9 @@ function configRules(
     const rulesOf = (name: string, allowed: readonly Identity[]): AclRule[] => [
       { paths: [`${configRoot}/${namespace}/${name}`], acl: grant([read, allowed]) },
       {
-        paths: ['acks', 'endings', 'declarations'].map((records) => `${configRoot}/${namespace}/${name}/${records}`),
+        paths: ['acks', 'endings', 'declarations', 'flag-use'].map(
+          (records) => `${configRoot}/${namespace}/${name}/${records}`,
+        ),
         acl: grant([read, allowed], [USE, allowed.filter((each) => !isWorld(each))]),
       },
     ];

@@ -17,8 +17,8 @@ import { useDisclosure } from '@mantine/hooks';
 import { mdiAccountCircle, mdiBookOpenVariant, mdiLogout, mdiThemeLightDark } from '@mdi/js';
 import { useQueryClient } from '@tanstack/react-query';
 import { Component, type ReactNode, Suspense, useEffect, useRef } from 'react';
-import { Link, Route, Switch, useLocation, useRoute } from 'wouter';
-import { useIdentity } from '../common/access/identity.js';
+import { Link, Redirect, Route, Switch, useLocation, useRoute } from 'wouter';
+import { editsOnlyFlags, useIdentity } from '../common/access/identity.js';
 import { type Doubt, useDoubt } from '../common/api/freshness.js';
 import { setToken } from '../common/api/token.js';
 import { environment } from '../common/environment.js';
@@ -39,6 +39,7 @@ export function Frame(): React.JSX.Element {
   useEffect(close, [location, close]);
   useEffect(() => void scrollTo(0, 0), [location]);
   const Overview = VIEWS['']?.pages;
+  const isFlagEditor = editsOnlyFlags(useIdentity());
   return (
     <AppShell
       header={{ height: 52 }}
@@ -80,7 +81,7 @@ export function Frame(): React.JSX.Element {
                     </Route>
                   ),
                 )}
-                <Route path="/">{Overview && <Overview />}</Route>
+                <Route path="/">{isFlagEditor ? <Redirect to="/flags" replace /> : Overview && <Overview />}</Route>
                 <Route>{NOWHERE}</Route>
               </Switch>
             </Suspense>

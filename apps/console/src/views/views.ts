@@ -3,6 +3,7 @@ import {
   mdiCalendarClock,
   mdiFileCog,
   mdiFileTree,
+  mdiFlagOutline,
   mdiGraphOutline,
   mdiHistory,
   mdiKeyOutline,
@@ -14,7 +15,7 @@ import {
   mdiViewDashboard,
 } from '@mdi/js';
 import { type ComponentType, lazy, type LazyExoticComponent } from 'react';
-import { type Topic, useSees } from '../common/access/identity.js';
+import { editsOnlyFlags, type Topic, useIdentity, useSees } from '../common/access/identity.js';
 import type { ViewName } from '../view-names.js';
 
 /** A view: one entry of the navigation, one folder, one chunk that is loaded when the view is opened. */
@@ -51,6 +52,12 @@ export const VIEWS: { readonly [Name in ViewName | '']?: View } = {
     isAbout: ['namespace'],
     pages: lazy(() => import('./configuration/pages.js')),
   },
+  flags: {
+    title: 'Flags',
+    icon: mdiFlagOutline,
+    isAbout: ['namespace'],
+    pages: lazy(() => import('./flags/pages.js')),
+  },
   failover: {
     title: 'Failover and locks',
     icon: mdiSwapHorizontalCircleOutline,
@@ -83,5 +90,8 @@ export const VIEWS: { readonly [Name in ViewName | '']?: View } = {
 /** The views that the user can do something with, by their names. */
 export function useViews(): readonly (readonly [name: string, view: View])[] {
   const sees = useSees();
-  return Object.entries(VIEWS).filter(([, { isAbout }]) => isAbout === undefined || sees(isAbout));
+  const isFlagEditor = editsOnlyFlags(useIdentity());
+  return Object.entries(VIEWS).filter(([name, { isAbout }]) =>
+    isFlagEditor ? name === 'flags' : isAbout === undefined || sees(isAbout),
+  );
 }

@@ -360,6 +360,9 @@ export interface paths {
       readonly 200: components['schemas']['StoredDeclaration'];
     };
   };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/flag-counts': {
+    readonly post: { readonly body: components['schemas']['FlagCountsDto']; readonly 204: undefined };
+  };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/subscribers/{instance}/heartbeat': {
     readonly post: {
       readonly query: { readonly profiles?: readonly string[]; readonly incarnation?: string };
@@ -1167,6 +1170,18 @@ export interface components {
     };
     readonly PolicyChangeDto: { readonly rules: { readonly [key: string]: unknown } };
     readonly RejectDto: { readonly reason: string };
+    readonly FlagRuleDto: {
+      readonly attribute: string;
+      readonly operator: 'is' | 'starts_with' | 'ends_with';
+      readonly value: string;
+    };
+    readonly FlagStepDto: {
+      readonly isNew?: boolean;
+      readonly isOn?: boolean;
+      readonly share?: number;
+      readonly add?: readonly components['schemas']['FlagRuleDto'][];
+      readonly remove?: readonly components['schemas']['FlagRuleDto'][];
+    };
     readonly KeyEditDto: {
       readonly name: string;
       readonly path?: readonly string[];
@@ -1176,6 +1191,7 @@ export interface components {
       readonly type?: 'json' | 'string';
       readonly isNumber?: boolean;
       readonly unset?: boolean;
+      readonly flag?: components['schemas']['FlagStepDto'];
     };
     readonly SourceDto: { readonly plan: string; readonly commit?: string; readonly name?: string };
     readonly WaitDto: { readonly share?: number; readonly timeoutMs?: number; readonly confirmed?: boolean };
@@ -1307,6 +1323,12 @@ export interface components {
       readonly harmful?: boolean;
     };
     readonly DeclarationDto: { readonly declaration: { readonly [key: string]: unknown } };
+    readonly FlagCountDto: {
+      readonly name: string;
+      readonly revision: string;
+      readonly variants: { readonly [key: string]: unknown };
+    };
+    readonly FlagCountsDto: { readonly flags: readonly components['schemas']['FlagCountDto'][] };
     readonly SpringImportDto: {
       readonly applications?: readonly string[];
       readonly defaults?: boolean;
@@ -1925,6 +1947,12 @@ export interface components {
       readonly name: string;
       readonly kind: 'added' | 'changed' | 'removed';
       readonly values: readonly components['schemas']['ValueChange'][];
+      readonly flags?: readonly {
+        readonly name: string;
+        readonly before?: string;
+        readonly after?: string;
+        readonly paths: readonly string[];
+      }[];
       readonly text: string;
     };
     readonly DocumentInfo: {
@@ -2332,6 +2360,21 @@ export interface components {
         readonly type?: 'json' | 'string';
         readonly isNumber?: boolean;
         readonly unset?: boolean;
+        readonly flag?: {
+          readonly isNew?: boolean;
+          readonly isOn?: boolean;
+          readonly share?: number;
+          readonly add?: readonly {
+            readonly attribute: string;
+            readonly operator: 'is' | 'starts_with' | 'ends_with';
+            readonly value: string;
+          }[];
+          readonly remove?: readonly {
+            readonly attribute: string;
+            readonly operator: 'is' | 'starts_with' | 'ends_with';
+            readonly value: string;
+          }[];
+        };
       };
       readonly needsReveal?: boolean;
     };
@@ -2355,8 +2398,25 @@ export interface components {
       readonly rollingOut?: number;
       readonly keys: readonly components['schemas']['EffectiveKey'][];
       readonly declared?: readonly components['schemas']['DeclaredKey'][];
+      readonly flags?: readonly components['schemas']['ListedFlag'][];
       readonly profiles: readonly string[];
       readonly otherDocuments: readonly string[];
+    };
+    readonly ListedFlag: {
+      readonly name: string;
+      readonly value?: unknown;
+      readonly summary: string;
+      readonly profile?: string;
+      readonly isInherited?: boolean;
+      readonly changed?: {
+        readonly release: number;
+        readonly author: string;
+        readonly atMs: number;
+        readonly mayBeOlder?: boolean;
+      };
+      readonly usedAtMs?: number;
+      readonly split: readonly { readonly variant: string; readonly count: number }[];
+      readonly stale?: string;
     };
     readonly ReleaseChoices: {
       readonly strategies: readonly string[];

@@ -62,7 +62,7 @@ const LISTS = [
  * The writes that a reader may send: acknowledgements of releases, requests to reveal a secret, and reads that are too long for a query.
  */
 const FOR_READERS =
-  /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/declarations$|\/counts$|\/link$|\/process-heartbeat$|\/reveal$|\/compare$|\/explain$|\/plan$|\/callers\/\{id\}$/;
+  /\/subscribers\/\{instance\}(\/acknowledgement|\/heartbeat)?$|\/declarations$|\/flag-counts$|\/counts$|\/link$|\/process-heartbeat$|\/reveal$|\/compare$|\/explain$|\/plan$|\/callers\/\{id\}$/;
 /**
  * These reads require the writer role, because they serve only a worker, a candidate, or a process that is listed as the user of a name.
  */

@@ -26,6 +26,10 @@ export type Topic = readonly SubjectKind[] | 'everything' | 'whole-namespace';
 export const wholeNamespacesOf = ({ grants }: Me): readonly string[] =>
   grants.flatMap(({ namespace }) => (namespace === undefined || namespace.includes('/') ? [] : namespace));
 
+/** Whether the user is there only to change flags, so that the other views would only distract. */
+export const editsOnlyFlags = ({ grants }: Me): boolean =>
+  grants.length > 0 && grants.every(({ section }) => section?.split('.')[0] === 'flags');
+
 /** Says whether the user has a role on a topic. */
 export function useSees(): (topic: Topic) => boolean {
   const me = useIdentity();

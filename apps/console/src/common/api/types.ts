@@ -38,6 +38,7 @@ export type KeyEdit = Schemas['KeyEditDto'];
 export type KeyMatch = Schemas['KeyMatch'];
 export type KeyTable = Schemas['KeyTable'];
 export type ListedDeclaredKey = Schemas['DeclaredKey'];
+export type ListedFlag = Schemas['ListedFlag'];
 export type LoadChange = Plan['loads'][number];
 export type Me = Schemas['Me'];
 export type MemberView = Schemas['Ensemble']['members'][number];

@@ -4,6 +4,7 @@ import {
   cutError,
   cutRejection,
   type Declaration,
+  type FlagCount,
   effectiveSnapshot,
   type EffectiveState,
   isSame,
@@ -163,6 +164,18 @@ export class PlatformSource implements ReleaseSource<EffectiveState> {
     } catch (error) {
       if (isTransient(remoteProblem(error))) throw error;
       return undefined;
+    }
+  }
+
+  async reportFlags(flags: readonly FlagCount[], signal: AbortSignal): Promise<void> {
+    try {
+      await this.#parts.platform.request('post', `${APPLICATION}/flag-counts`, {
+        path: this.#path,
+        body: { flags },
+        signal,
+      });
+    } catch (error) {
+      if (signal.aborted || isTransient(remoteProblem(error))) throw error;
     }
   }
 

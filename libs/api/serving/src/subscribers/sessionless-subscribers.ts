@@ -22,6 +22,7 @@ import {
   readAcks,
   ReportMasker,
   ScopeReader,
+  FlagUseWriter,
   storeDeclaration,
   withoutDetails,
 } from '@corral/live-config/internal';
@@ -80,6 +81,7 @@ export class SessionlessSubscribers {
   readonly #releases: KnownReleases;
   readonly #masker: ReportMasker;
   readonly #resting: RestingSubscribers;
+  readonly #flagUse: FlagUseWriter;
 
   constructor(client: ConfigClient, options: SessionlessSubscribersOptions) {
     const { isBehind = () => false, keys, logger = () => undefined, membership, root } = options;
@@ -91,6 +93,7 @@ export class SessionlessSubscribers {
     this.#releases = new KnownReleases(this.#parts);
     this.#records = new SubscriberRecords({ ...this.#parts, isBehind, logger, membership, reads: this.#reads });
     this.#resting = new RestingSubscribers(this.#parts);
+    this.#flagUse = new FlagUseWriter(client, this.#parts.clock);
     this.#masker = new ReportMasker(reader, keys);
     this.starts = new HostedStarts({
       ...this.#parts,
@@ -102,6 +105,11 @@ export class SessionlessSubscribers {
   /** Stores the keys that a subscriber reads, and returns the id for its acknowledgements. */
   declare(scope: Scope, declaration: unknown, signal?: AbortSignal): Promise<string> {
     return storeDeclaration(this.#client, this.#reader.paths(applicationOf(scope)), declaration, signal);
+  }
+
+  /** Adds the evaluations of flags that a process has counted to the record of its application. */
+  reportFlags(scope: Scope, counts: readonly unknown[]): Promise<void> {
+    return this.#flagUse.add(this.#reader.paths(applicationOf(scope)), counts);
   }
 
   /**

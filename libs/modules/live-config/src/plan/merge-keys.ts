@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isList } from '../values/editing/key-path.js';
 import { ENCRYPT_MARK } from '../values/encryption/encrypted-document.js';
-import { isFlagDefinition } from '../values/flags.js';
+import { isFlagDefinition } from '../values/flags/definition.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 
 /** A document without keys, such as a plain text, counts as one key with this name. */

@@ -22,6 +22,7 @@ import { byId, describeScope, documentId, type Scope } from '../values/names.js'
 import { isSharedDocument } from '../values/references/marks.js';
 import { type ConfigValue, leavesOf } from '../values/tree.js';
 import { applyChanges, type Draft, prepareChanges, type PreparedChange, withSchemas } from './draft.js';
+import { resolveFlagSteps } from './flag-edits.js';
 import type { Change, Proposed, Rollback, State } from './inputs.js';
 import { checkFileReplacesNoSecret, checkWritesNoWholeSecret, keepSecrets } from './keep-secrets.js';
 import { KeyReader, reveal } from './key-reader.js';
@@ -64,10 +65,11 @@ export async function plan(change: Change | StoredChange, state: State, budget: 
 }
 
 async function planChange(change: Change, state: State, budget: TimeBudget): Promise<ChangePlan> {
-  const { edits = [], force = false, revert } = change;
+  const { force = false, revert } = change;
+  const { edits, warnings: flagWarnings } = await resolveFlagSteps(change.edits ?? [], state, force);
   const { base, inherited, keys, scope } = state;
   const written = await prepareChanges(change.changes, scope, keys, budget);
-  if (comesFromSource(change) && edits.length > 0)
+  if (comesFromSource(change) && (change.edits ?? []).length > 0)
     throw new InvalidInputError('edits', 'cannot be combined with a file');
   const source = comesFromSource(change) ? await identifySource(change, written, state) : undefined;
   const before = byId(await state.lookUp.intact(base.documents));
@@ -97,6 +99,7 @@ async function planChange(change: Change, state: State, budget: TimeBudget): Pro
   const warnings = [
     ...wanted.flatMap((each) => (each.entry === undefined ? [] : each.warnings)),
     ...(edited?.warnings ?? []),
+    ...flagWarnings,
   ];
   const own = laidOver(supplied, wanted);
   const around = {

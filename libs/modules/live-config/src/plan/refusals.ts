@@ -6,7 +6,7 @@ import { budgetOf } from '../values/background/run-in-background.js';
 import { overridesDocument, overrideWarning, seesProfile } from '../values/effective.js';
 import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
 import { InvalidInputError } from '../values/errors.js';
-import { hasEmptyShare } from '../values/flags.js';
+import { hasEmptyShare } from '../values/flags/definition.js';
 import { namesQuantity } from '../values/keys/key-names.js';
 import { wordsOf } from '../values/keys/near-misses.js';
 import type { KeyEdit } from '../values/keys/types.js';

@@ -27,6 +27,7 @@ import { effectiveKeysOf, type KeyLayer, revealedText } from './key-layers.js';
 
 /** An edit parses its document about this often. */
 const PARSES_PER_EDIT = 3;
+const FLAG_NAME = /^flags\.(?!\$evaluators$)[^."[\]\p{Cc}]+$/u;
 
 export interface ResolvedEdits extends Omit<EditedDocuments, 'edited'> {
   readonly changes: readonly DocumentChange[];
@@ -94,12 +95,24 @@ function checkEdit(edit: KeyEdit, field: string): KeyEdit {
     type: true,
     isNumber: true,
     unset: true,
+    flag: true,
   } as const;
-  const { document, name, path, profile, text, type, unset } = checkOptionNames(edit, names, field);
+  const { document, flag, name, path, profile, text, type, unset } = checkOptionNames(edit, names, field);
   if (checkText(`${field}.name`, name, limits.keyLengthMax) === '')
     throw new InvalidInputError(`${field}.name`, 'must be a key such as db.pool');
   if (profile !== undefined) checkName(`${field}.profile`, profile);
   if (document !== undefined) checkName(`${field}.document`, document);
+  if (flag !== undefined) {
+    checkOptionNames(flag, { isNew: true, isOn: true, share: true, add: true, remove: true }, `${field}.flag`);
+    if (!FLAG_NAME.test(name))
+      throw new InvalidInputError(
+        `${field}.name`,
+        'must be a flag such as flags.new-checkout, whose name has no dot, quote or bracket',
+      );
+    if ((text ?? document ?? unset) !== undefined)
+      throw new InvalidInputError(`${field}.flag`, 'cannot be combined with text, document or unset');
+    return { name, profile, flag };
+  }
   if (unset === true ? text !== undefined : typeof text !== 'string')
     throw new InvalidInputError(field, 'must have either a text or unset');
   if (type !== undefined) checkOneOf(`${field}.type`, type, ['json', 'string']);

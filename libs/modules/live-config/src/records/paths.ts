@@ -24,6 +24,8 @@ export interface ScopePaths {
   readonly endings: string;
   /** The keys that subscribers have declared, by the id of each distinct declaration. */
   readonly declarations: string;
+  /** How often the programs of the application have evaluated each flag. */
+  readonly flagUse: string;
   /** The candidate that subscribers are asked to validate. This znode is ephemeral. */
   readonly preflight: string;
   /** The documents of the folder that an `apply` of 0.6.0 has released. */
@@ -45,6 +47,7 @@ export function scopePaths(root: string, { namespace, application }: Scope): Sco
     acks: `${home}/acks`,
     endings: `${home}/endings`,
     declarations: `${home}/declarations`,
+    flagUse: `${home}/flag-use`,
     preflight: `${home}/preflight`,
     owner: `${home}/owner`,
     supplies: `${home}/supplies`,

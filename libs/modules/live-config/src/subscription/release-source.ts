@@ -2,6 +2,7 @@
 import type { ReleaseNumbers, Remarks } from '../records/acknowledgement.js';
 import type { SubscriptionFailure } from '../records/types.js';
 import type { RequestCounter } from '../rollout/requests/request-counter.js';
+import type { FlagCount } from '../values/flags/types.js';
 import type { Declaration } from '../values/keys/declaration.js';
 import type { SubscriberCallbacks } from './applying/subscriber-callbacks.js';
 import type { SavedState } from './snapshots/local-copy.js';
@@ -76,6 +77,8 @@ export interface ReleaseSource<Releases> {
   report(): void;
   /** Stores a declaration, and returns its id. The result is `undefined` if the subscriber may not. */
   declare(declaration: Declaration): Promise<string | undefined>;
+  /** Adds evaluations of flags to the record of the application. It drops them if the subscriber may not report them. */
+  reportFlags(counts: readonly FlagCount[], signal: AbortSignal): Promise<void>;
   /** Called when `status.isHealthy` has changed. */
   healthChanged(): void;
   /** Resolves when `wanted` includes every release that has been made. A source that cannot tell does not have this method. */

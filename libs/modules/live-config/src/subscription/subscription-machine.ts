@@ -153,7 +153,9 @@ export class SubscriptionMachine<Releases, Source extends ReleaseSource<Releases
     this.#schedule.close();
     this.#cancelCopyTimer?.();
     this.stream.close();
-    await this.source.close(ending);
+    await (this.flags === undefined
+      ? this.source.close(ending)
+      : Promise.all([this.source.close(ending), this.flags.close()]));
     await this.#copy?.close();
   }
 

@@ -10,9 +10,11 @@ import type { RequestOutcome } from '../records/request-outcome.js';
 import type { SubscriptionFailure } from '../records/types.js';
 import { RequestCounter } from '../rollout/requests/request-counter.js';
 import { isSignal, JOB_PREFIX } from '../rollout/routes/histogram.js';
+import type { FlagMeter } from '../values/flags/types.js';
 import type { Declaration } from '../values/keys/declaration.js';
 import type { ReleaseSource, SubscriberStatus } from './release-source.js';
 import { renewDeclaration } from './reporting/declaration-renewal.js';
+import { FlagReporter } from './reporting/flag-reporter.js';
 import {
   currentSnapshot,
   deriveStatus,
@@ -35,6 +37,7 @@ export abstract class SubscriptionReporter<Releases> {
   readonly requests: RequestCounter;
   protected readonly settings: SubscriptionSettings;
   protected readonly closing = new AbortController();
+  protected flags: FlagReporter | undefined;
   /** Only `dispatch` replaces the state. Code that continues after an `await` must read it again. */
   #state: SubscriptionState<Releases>;
   #program: ProgramFacts;
@@ -160,6 +163,11 @@ export abstract class SubscriptionReporter<Releases> {
       this.#program = { ...this.#program, declaration: id };
       this.#reportAbilities();
     });
+  }
+
+  /** @internal Reports the evaluations of flags that the meter counts, from now on. */
+  meterFlags(meter: FlagMeter): void {
+    if (!this.closed.aborted) (this.flags ??= new FlagReporter(this.settings.clock, this.source)).add(meter);
   }
 
   /** Masks the secrets in a text, including those of the running release, with which a message may compare the new value. */

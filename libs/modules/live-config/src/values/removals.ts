@@ -2,7 +2,7 @@
 import { type ConfigTree, type ConfigValue, isTree } from './tree.js';
 import { beginningsOf } from './dotted-keys.js';
 import { mergeTrees } from './merge.js';
-import { isFlagDefinition } from './flags.js';
+import { isFlagDefinition } from './flags/definition.js';
 import { valueAt } from './look-up.js';
 
 /** This value removes its name, and all names below it, from the layers under its document. */

@@ -84,6 +84,7 @@ export class PendingRestart {
       // A process with variables reads them from `process.env`, which no schema describes.
       declare: ({ isPartial, keys }) =>
         source.declare?.({ keys, isPartial: isPartial === true || this.#parts.variables !== undefined }),
+      meterFlags: source.meterFlags?.bind(source),
       countRequest: source.countRequest.bind(source),
       setHealthy: source.setHealthy.bind(source),
       setReservations: source.setReservations.bind(source),

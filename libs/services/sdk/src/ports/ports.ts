@@ -12,7 +12,7 @@ import type {
   SubscribeOptions,
   SubscriptionFailure,
 } from '@corral/live-config';
-import type { Declaration } from '@corral/live-config/internal';
+import type { Declaration, FlagMeter } from '@corral/live-config/internal';
 import type { Grant } from '@corral/recipes';
 import type {
   ClaimedRun,
@@ -51,6 +51,8 @@ export interface ConfigSource {
   addValidator?(validator: SnapshotValidator): () => void;
   /** @internal Declares the keys that the process reads, in the background. */
   declare?(declaration: Declaration): void;
+  /** @internal Reports the evaluations of flags that the meter counts, from now on. */
+  meterFlags?(meter: FlagMeter): void;
   /** @internal A platform's snapshots do not say whether they are in a rollout, so this method asks. */
   isCandidate?(release: ConfigSnapshot): Promise<boolean>;
   /** @internal Whether other replicas try a release, and should therefore get the jobs. */

@@ -1,6 +1,6 @@
 /** The messages between a supervisor and its application. */
 import type { ConfigSnapshot, RequestOutcome } from '@corral/live-config';
-import type { Declaration, Reservations } from '@corral/live-config/internal';
+import type { Declaration, FlagMeter, Reservations } from '@corral/live-config/internal';
 import type { Subscription } from '../ports/ports.js';
 
 /** The supervisor describes itself to its application in this variable, as JSON. */
@@ -43,6 +43,8 @@ export interface ApplicationStatus {
   readonly service: string | undefined;
   /** What the application has declared since the last status. */
   readonly declaration?: Declaration | undefined;
+  /** The evaluations of flags since the last status. */
+  readonly flags?: ReturnType<FlagMeter> | undefined;
   /** The requests since the last status. */
   readonly requests: readonly CountedRequests[];
 }

@@ -11,6 +11,7 @@ import {
   CLASS_COUNT,
   classOf,
   type Declaration,
+  type FlagMeter,
   isCall,
   OTHER_CALLS,
   OTHER_REQUESTS,
@@ -73,6 +74,7 @@ export class SupervisorLink implements Subscription {
   #reservationsOf: ((snapshot: ConfigSnapshot) => Reservations) | undefined;
   #application: { readonly registrar: () => Registrar | undefined; readonly drain: () => Promise<void> } | undefined;
   readonly #requests = new RequestBatch();
+  readonly #flagMeters = new Set<FlagMeter>();
   #hasStarted = false;
   #declaration: Declaration | undefined;
   #isHealthy = false;
@@ -97,7 +99,8 @@ export class SupervisorLink implements Subscription {
       const isReady = hasStarted && wouldServe;
       const declaration = this.#declaration;
       this.#declaration = undefined;
-      return { hasStarted, isReady, isHealthy, service: instance?.service, declaration, requests };
+      const flags = [...this.#flagMeters].flatMap((meter) => meter());
+      return { hasStarted, isReady, isHealthy, service: instance?.service, declaration, flags, requests };
     },
   };
 
@@ -154,6 +157,10 @@ export class SupervisorLink implements Subscription {
 
   declare(declaration: Declaration): void {
     this.#declaration = declaration;
+  }
+
+  meterFlags(meter: FlagMeter): void {
+    this.#flagMeters.add(meter);
   }
 
   setHealthy(isHealthy: boolean): void {

@@ -1,6 +1,6 @@
 import { logWarnings as log } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
-import { type Reservations, withdrawalOf } from '@corral/live-config/internal';
+import { type FlagMeter, type Reservations, withdrawalOf } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
 import { pauseUnlessAborted } from '@corral/timing';
 import type { ChildProcess } from 'node:child_process';
@@ -38,6 +38,9 @@ export class Supervisor {
   readonly #started = new WeakSet<ApplicationProcess>();
   #subscription: FullSubscription | undefined;
   #application: ApplicationProcess | undefined;
+  /** The application's evaluations of flags, until the subscription takes them. */
+  readonly #flagCounts: ReturnType<FlagMeter>[number][] = [];
+  readonly #takeFlagCounts: FlagMeter = () => this.#flagCounts.splice(0);
   #status: ApplicationStatus | undefined;
   /** The last release that the application has run in full, so that it can be started on it again. */
   #good: ConfigSnapshot | undefined;
@@ -264,6 +267,12 @@ export class Supervisor {
       .catch(() => false);
   }
 
+  #countFlags(counts: ReturnType<FlagMeter>): void {
+    if (this.#subscription === undefined) return;
+    this.#flagCounts.push(...counts);
+    this.#subscription.meterFlags?.(this.#takeFlagCounts);
+  }
+
   /** Passes the application's health and requests on. A crash on a canary's release takes that back, and any other exit is final. */
   async #watch(application: ApplicationProcess): Promise<void> {
     while (application.exitCode === undefined) {
@@ -277,6 +286,7 @@ export class Supervisor {
       this.#subscription?.setBlocked(isBlocked);
       this.#subscription?.setHealthy(isHealthy && !this.#isChanging);
       if (status?.declaration !== undefined) this.#subscription?.declare?.(status.declaration);
+      if (status?.flags?.length) this.#countFlags(status.flags);
       for (const requests of status?.requests ?? []) this.#subscription?.countRequest(...requests);
       await this.#own.connection.clock.sleep(STATUS_MS);
     }

@@ -115,13 +115,23 @@ export function groupLine({
   return `group ${group} (${subscribers} running): ${first}${evidence === undefined ? '' : `; reports its ${evidence}`}`;
 }
 
+export const flagLines = ({ flags = [] }: DocumentDiff): string[] =>
+  flags.map(({ after, before, name }) => {
+    const sign = SIGNS[before === undefined ? 'added' : after === undefined ? 'removed' : 'changed'];
+    return printable(`${sign} flags.${name}: ${[before, after].filter(Boolean).join(' -> ')}`);
+  });
+
 /** Each document with its changed values, or its changed lines if it has no values. */
 export function diffLines(documents: readonly DocumentDiff[]): string[] {
   return documents.flatMap((document) => {
-    const values = document.values.map(({ after, before, kind, path }) => {
-      const sides = [before, after].filter((value) => value !== undefined).map((value) => JSON.stringify(value));
-      return `${SIGNS[kind]} ${nameOf(path)}: ${sides.join(' -> ')}`;
-    });
+    const described = new Set(document.flags?.flatMap(({ paths }) => paths));
+    const others = document.values
+      .filter(({ path }) => !described.has(path))
+      .map(({ after, before, kind, path }) => {
+        const sides = [before, after].filter((value) => value !== undefined).map((value) => JSON.stringify(value));
+        return `${SIGNS[kind]} ${nameOf(path)}: ${sides.join(' -> ')}`;
+      });
+    const values = [...flagLines(document), ...others];
     const lines = values.length > 0 ? values : (document.text.trimEnd() || 'no visible value changes').split('\n');
     return [`${SIGNS[document.kind]} ${documentId(document)}`, ...lines.map((line) => `    ${line}`)];
   });

@@ -5,6 +5,7 @@ import { listed, wholeNumber } from '../../../command-line/parsers.js';
 import { UsageError } from '../../../command.js';
 import { colouredDiff } from '../../../output/coloured-diff.js';
 import { outputOption, show } from '../../../output/output-option.js';
+import { flagLines } from '../as-code/plan-lines.js';
 import { keyFileOption, ofScope } from '../document-options.js';
 import { withStore } from '../with-store.js';
 import { compareSides, differenceLines, sidesOf } from './comparison.js';
@@ -49,6 +50,7 @@ export function defineDiff(parent: Command): void {
       return show(options, diff, () =>
         diff.documents.flatMap((document) => [
           `${document.kind} ${documentId(document)}`,
+          ...flagLines(document),
           ...colouredDiff(document.text),
         ]),
       );

@@ -53,6 +53,11 @@ export function DocumentDiffs({ documents }: { readonly documents: readonly Docu
           <Text size="sm" mb={4}>
             <b>{idOf(document)}</b> {document.kind}
           </Text>
+          {document.flags?.map(({ after = 'removed', before, name }) => (
+            <Text key={name} size="sm" mb={4} style={{ overflowWrap: 'anywhere' }}>
+              Flag <b>{name}</b>: {before === undefined ? after : `${before} → ${after}`}
+            </Text>
+          ))}
           <pre className={classes['diff']} tabIndex={0}>
             {document.text.split('\n').map((line, i) => (
               <span key={i} data-kind={KINDS[line[0] ?? ''] ?? 'same'}>

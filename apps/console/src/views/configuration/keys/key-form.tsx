@@ -1,7 +1,7 @@
 import { Button, Group, Select, Stack, Text, Textarea, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useMay } from '../../../common/access/identity.js';
-import type { EffectiveKey, KeyEdit, KeyTable, ListedDeclaredKey } from '../../../common/api/types.js';
+import type { EffectiveKey, KeyEdit, KeyTable, ListedDeclaredKey, ListedFlag } from '../../../common/api/types.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { Form, openForm, Option } from '../../../common/ui/form.js';
 import { MASK } from '../leaves.js';
@@ -15,6 +15,8 @@ const CODE = { input: { fontFamily: 'var(--mantine-font-family-monospace)' } };
 
 /** A key that is released, declared by a running replica, or in the draft. */
 export interface KeyRow {
+  /** Set if the row stands for all the keys of a feature flag. */
+  readonly flag?: ListedFlag | undefined;
   readonly name: string;
   readonly released?: EffectiveKey | undefined;
   readonly declared?: ListedDeclaredKey | undefined;

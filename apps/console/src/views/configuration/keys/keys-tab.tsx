@@ -9,6 +9,8 @@ import { Icon } from '../../../common/ui/icon.js';
 import { RowButton } from '../../../common/ui/link.js';
 import { ProblemNotice } from '../../../common/ui/problem-notice.js';
 import { useUrlState } from '../../../common/ui/use-url-state.js';
+import { openFlagForm } from '../flags/flag-form.js';
+import { FlagSwitch, type FlagTarget } from '../flags/flag-switch.js';
 import { MASK } from '../leaves.js';
 import { idOf, type Scope, subjectOf } from '../scope.js';
 import { openPublishForm } from '../publish/publish-form.js';
@@ -35,16 +37,23 @@ export function KeysTab({ scope, revision }: { readonly scope: Scope; readonly r
       ),
     [data, drafts, only, profiles],
   );
+  // The table follows each release by itself.
+  const target = useMemo(
+    () => ({ scope, release: data?.release ?? 0, mayWrite, onDone: () => undefined }),
+    [scope, data, mayWrite],
+  );
   const columns = useMemo(
     () =>
       columnsOf(
         {
-          open: (row) => openKeyForm({ scope, profiles, table: data!, row }),
+          open: (row) =>
+            row.flag ? openFlagForm(target, row.flag) : openKeyForm({ scope, profiles, table: data!, row }),
+          target,
           flip: (key) => flip(scope, data!.release, key),
         },
         mayWrite ? drafts : undefined,
       ),
-    [scope, profiles, data, mayWrite, drafts],
+    [scope, profiles, data, mayWrite, drafts, target],
   );
   if (data === undefined)
     return problem === undefined ? <Skeleton h={240} /> : <ProblemNotice problem={problem} retry={reload} />;
@@ -109,11 +118,12 @@ function flagOf({ declared, name, released }: KeyRow): Flag | undefined {
 interface RowActions {
   readonly open: (row: KeyRow) => void;
   readonly flip: (key: Flag) => void;
+  readonly target: FlagTarget;
 }
 
 /** A change that belongs to no shown key gets a row at the top, so that no part of the draft is out of sight. */
 function rowsOf(
-  { declared = [], keys }: Pick<KeyTable, 'declared' | 'keys'>,
+  { declared = [], flags = [], keys }: Pick<KeyTable, 'declared' | 'flags' | 'keys'>,
   drafts: readonly KeyDraft[],
   profiles: readonly string[],
 ): KeyRow[] {
@@ -126,16 +136,25 @@ function rowsOf(
     declared: declaredByName.get(name),
     draft: byName.get(name),
   });
-  const rows = [
-    ...keys.map((key) => rowOf(key.name, key)),
-    ...declared.flatMap(({ isSet, name }) => (isSet ? [] : rowOf(name))),
-  ];
+  // The parts of a definition make sense only together, so they share one row. A secret needs the form of a key.
+  const flagsByName = new Map(flags.filter(({ value }) => value !== MASK).map((flag) => [`flags.${flag.name}`, flag]));
+  const shown = new Set<string>();
+  const rowsOfKey = (key: EffectiveKey): KeyRow[] => {
+    const name = key.name.split('.', 2).join('.');
+    const flag = key.isShared ? undefined : flagsByName.get(name);
+    if (flag === undefined) return [rowOf(key.name, key)];
+    if (shown.has(name)) return [];
+    shown.add(name);
+    const { changed, isInherited, profile, summary: text } = flag;
+    return [{ ...rowOf(name, { ...key, name, text, changed, isInherited, profile }), flag }];
+  };
+  const rows = [...keys.flatMap(rowsOfKey), ...declared.flatMap(({ isSet, name }) => (isSet ? [] : rowOf(name)))];
   const placed = new Set(rows.map(({ draft }) => draft));
   return [...drafts.filter((draft) => !placed.has(draft)).map((draft) => ({ name: draft.edit.name, draft })), ...rows];
 }
 
 /** Without `drafts`, the user may only look. */
-function columnsOf({ flip: onFlip, open }: RowActions, drafts: KeyDrafts | undefined): Column<KeyRow>[] {
+function columnsOf({ flip: onFlip, open, target }: RowActions, drafts: KeyDrafts | undefined): Column<KeyRow>[] {
   const fromOf = ({ draft, released }: KeyRow): string =>
     originOf(
       draft ? { document: 'your draft', profile: draft.edit.profile } : (released ?? { document: 'the service' }),
@@ -159,7 +178,19 @@ function columnsOf({ flip: onFlip, open }: RowActions, drafts: KeyDrafts | undef
       title: 'Value',
       cell: (row) => (
         <>
-          <ValueCell {...row} onFlip={drafts && onFlip} />
+          {row.flag && !row.draft ? (
+            <Line>
+              <FlagSwitch flag={row.flag} target={target} />
+              <KeyValue text={row.flag.summary} />
+              {row.flag.stale !== undefined && (
+                <Tag color="yellow" title={row.flag.stale}>
+                  stale
+                </Tag>
+              )}
+            </Line>
+          ) : (
+            <ValueCell {...row} onFlip={drafts && onFlip} />
+          )}
           <Description text={limitsOf(row)} />
         </>
       ),

@@ -63,7 +63,8 @@ export const savedAuthor = (): string | undefined => localStorage.getItem(AUTHOR
 
 function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }: PublishFormProps): React.JSX.Element {
   const [comment, setComment] = useState('');
-  const [pace, setPace] = useState(FIRST_PACE);
+  // A flag has a gradual rollout of its own, and its users would get both answers from canaries and their peers.
+  const [pace, setPace] = useState(edits.some(({ flag }) => flag) ? { ...FIRST_PACE, kind: '_all' } : FIRST_PACE);
   const [isEmergency, setEmergency] = useState(false);
   const [allowRefusals, setAllowRefusals] = useState(false);
   const [allowSlower, setAllowSlower] = useState(false);

@@ -22,17 +22,28 @@ export function ValueChanges({
   documents,
   titles = ['Now', 'After the release'],
 }: ValueChangesProps): React.JSX.Element {
-  const rows = documents.flatMap((document) =>
-    document.values.filter(({ path }) => path !== '').map((change) => ({ ...change, id: idOf(document) })),
-  );
+  const rows = documents.flatMap(({ flags = [], values, ...document }) => {
+    const described = new Set(['', ...flags.flatMap(({ paths }) => paths)]);
+    return [
+      ...flags.map(({ after, before, name }) => ({
+        before,
+        after,
+        path: `/flags/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`,
+        isFlag: true,
+      })),
+      ...values.filter(({ path }) => !described.has(path)).map((change) => ({ ...change, isFlag: false })),
+    ].map((row) => ({ ...row, id: idOf(document) }));
+  });
   const others = documents.map(idOf).join(', ');
   if (rows.length === 0)
     return <Text size="sm">{others === '' ? 'No value changes.' : `The text of ${others} changes.`}</Text>;
-  const cellOf = (value: unknown, other: unknown, color: string): React.JSX.Element =>
+  const cellOf = (value: unknown, other: unknown, color: string, isFlag: boolean): React.JSX.Element =>
     value === undefined ? (
       <Table.Td c="dimmed" fs="italic">
         not set here
       </Table.Td>
+    ) : isFlag ? (
+      <Table.Td bg={`var(--mantine-color-${color}-light)`}>{value as string}</Table.Td>
     ) : (
       <Table.Td ff="monospace" bg={`var(--mantine-color-${color}-light)`} style={{ whiteSpace: 'pre-wrap' }}>
         {typeof value === 'string' ? value : JSON.stringify(value)}
@@ -55,8 +66,8 @@ export function ValueChanges({
         </Table.Tr>
       </Table.Thead>
       <Table.Tbody>
-        {rows.slice(0, SHOWN_MAX).map(({ after, before, id, path }) => (
-          <Table.Tr key={`${id} ${path}`}>
+        {rows.slice(0, SHOWN_MAX).map(({ after, before, id, isFlag, path }) => (
+          <Table.Tr key={`${id} ${path} ${isFlag}`}>
             <Table.Td>
               <Text inherit ff="monospace">
                 {nameOf(path)}
@@ -65,8 +76,8 @@ export function ValueChanges({
                 in {id}
               </Text>
             </Table.Td>
-            {cellOf(before, after, 'red')}
-            {cellOf(after, before, 'green')}
+            {cellOf(before, after, 'red', isFlag)}
+            {cellOf(after, before, 'green', isFlag)}
           </Table.Tr>
         ))}
       </Table.Tbody>

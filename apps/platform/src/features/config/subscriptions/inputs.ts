@@ -12,12 +12,19 @@ import {
   NamesField,
   ObjectField,
   PartField,
+  PartsField,
   reportClass,
   RevisionField,
   TextField,
   TextMapField,
 } from '@corral/api/internal';
-import { limits, SUBSCRIBER_REPORT_FIELDS, type SubscriberReport } from '@corral/live-config/internal';
+import {
+  FLAG_COUNTS_MAX,
+  FLAG_TEXT_LENGTH_MAX,
+  limits,
+  SUBSCRIBER_REPORT_FIELDS,
+  type SubscriberReport,
+} from '@corral/live-config/internal';
 
 /** The query that describes the instance whose configuration is read. */
 export class EffectiveQuery extends LongPollQuery {
@@ -134,6 +141,23 @@ export class DeclarationDto {
     example: { keys: [{ name: 'discount.percent', type: 'integer', defaultText: '0', maximum: 90 }] },
   })
   readonly declaration!: Readonly<Record<string, unknown>>;
+}
+
+/** How often a process has evaluated one definition of a flag. */
+export class FlagCountDto {
+  @TextField({ description: 'The name of the flag', min: 1, max: FLAG_TEXT_LENGTH_MAX, example: 'new-checkout' })
+  readonly name!: string;
+
+  @TextField({ description: 'The fingerprint of its definition', min: 1, max: FLAG_TEXT_LENGTH_MAX, example: 'true' })
+  readonly revision!: string;
+
+  @ObjectField({ description: 'The number of evaluations by variant', example: { on: 12 } })
+  readonly variants!: Readonly<Record<string, unknown>>;
+}
+
+export class FlagCountsDto {
+  @PartsField(() => FlagCountDto, { description: 'The evaluations since the last report', max: FLAG_COUNTS_MAX })
+  readonly flags!: readonly FlagCountDto[];
 }
 
 /** The query of a single read, which may also ask for an earlier release. */

@@ -76,6 +76,7 @@ export class SubscriptionsService extends ApiService<SubscriptionOperations> {
     declare: async (request, { signal }) => ({
       id: await this.hosted.declare(applicationOf(request), request.declaration, signal),
     }),
+    reportFlags: (request) => this.ensemble.within(this.hosted.reportFlags(applicationOf(request), request.flags)),
     heartbeat: (request, { call }) => {
       const [scope, subscriber] = [applicationOf(request), subscriberOf(request, call)];
       return this.hosted.renewFromMemory(scope, subscriber) ? undefined : this.#renew(scope, subscriber);

@@ -15,6 +15,7 @@ import {
   DeclarationDto,
   EffectiveQuery,
   EffectiveReadQuery,
+  FlagCountsDto,
   LeaveQuery,
   SubscriberQuery,
   SubscriptionQuery,
@@ -36,6 +37,7 @@ export interface SubscriptionOperations {
   readonly subscribe: Stream<SubscriberRef & SubscriptionQuery, EffectiveDocument | SoakQuestion | PreflightQuestion>;
   readonly acknowledge: Operation<SubscriberRef & AcknowledgementDto, void>;
   readonly declare: Operation<Scope & DeclarationDto, StoredDeclaration>;
+  readonly reportFlags: Operation<Scope & FlagCountsDto, void>;
   readonly heartbeat: Operation<SubscriberRef & SubscriberQuery, void>;
   readonly leave: Operation<SubscriberRef & LeaveQuery, void>;
 }
@@ -98,6 +100,17 @@ export const SUBSCRIPTIONS: Feature<SubscriptionOperations> = {
       on: theNamespace,
       viewersMayNot: 'declare keys',
       effect: 'idempotent',
+      rate: 'reads',
+    },
+    reportFlags: {
+      id: 'reportFlagCounts',
+      summary: 'Add the evaluations of feature flags that a process has counted',
+      http: `POST ${SCOPE_PATH}/flag-counts`,
+      status: 204,
+      input: FlagCountsDto,
+      role: 'reader',
+      on: theNamespace,
+      viewersMayNot: 'report the use of flags',
       rate: 'reads',
     },
     heartbeat: {

@@ -1,5 +1,5 @@
 import type { KeyComparison, KeyMatches, KeyTable } from '@corral/live-config';
-import { limits } from '@corral/live-config/internal';
+import { FLAG_OPERATORS, FLAG_RULES_MAX, FLAG_TEXT_LENGTH_MAX, limits } from '@corral/live-config/internal';
 import { FastPath } from '../input/fast-path.js';
 import {
   ChoiceField,
@@ -7,6 +7,8 @@ import {
   FromCommas,
   NameField,
   NamesField,
+  NumberField,
+  PartField,
   PartsField,
   StepsField,
   TextField,
@@ -27,6 +29,44 @@ const TEXT = {
 };
 const IS_NUMBER = { description: 'The text is read as JSON, even if it replaces a string', optional: true };
 const PROFILES = { description: 'Profiles; the last one wins', optional: true, max: limits.profilesMax };
+
+const RULE_TEXT = { min: 1, max: FLAG_TEXT_LENGTH_MAX };
+const RULES = { optional: true, max: FLAG_RULES_MAX };
+
+/** Gives a feature to the users with a certain attribute. */
+export class FlagRuleDto {
+  @TextField({ description: 'A field of the evaluation context', ...RULE_TEXT, example: 'tenant' })
+  readonly attribute!: string;
+
+  @ChoiceField({ description: 'How the attribute is compared, as text', choices: FLAG_OPERATORS })
+  readonly operator!: (typeof FLAG_OPERATORS)[number];
+
+  @TextField({ description: 'What it is compared with', ...RULE_TEXT, example: 'acme' })
+  readonly value!: string;
+}
+
+/** A change of a feature flag, which leaves alone whatever it does not name. */
+export class FlagStepDto {
+  @FlagField({ description: 'Creates the flag, which must not exist yet', optional: true })
+  readonly isNew?: boolean;
+
+  @FlagField({ description: 'Switches the flag. A flag that is off keeps its rules and its share', optional: true })
+  readonly isOn?: boolean;
+
+  @NumberField({
+    description: 'The percentage of the users without a rule who get the feature',
+    optional: true,
+    min: 0,
+    max: 100,
+  })
+  readonly share?: number;
+
+  @PartsField(() => FlagRuleDto, { description: 'The rules to add', ...RULES })
+  readonly add?: readonly FlagRuleDto[];
+
+  @PartsField(() => FlagRuleDto, { description: 'The rules to remove', ...RULES })
+  readonly remove?: readonly FlagRuleDto[];
+}
 
 /** A change of one key. */
 @FastPath()
@@ -61,6 +101,12 @@ export class KeyEditDto {
     optional: true,
   })
   readonly unset?: boolean;
+
+  @PartField(() => FlagStepDto, {
+    description: 'Changes the feature flag flags.NAME. Not with text, document or unset',
+    optional: true,
+  })
+  readonly flag?: FlagStepDto;
 }
 
 export class KeysQuery {

@@ -30,6 +30,7 @@ import { readLayers, type ScopeLayers } from '../planning/stored-scope.js';
 import type { PolicyStore } from '../policy/policy-store.js';
 import { readReferrers, type ReferrerLookUp } from '../references/referrers.js';
 import type { Subscribers } from '../subscribers/subscribers.js';
+import { listFlags } from './flag-list.js';
 import { searchKeys } from './key-search.js';
 
 export interface KeyReadOptions extends CallOptions {
@@ -101,6 +102,14 @@ export class ConfigKeys {
     const declared = await this.#in.subscribers.declaredKeys(scope, signal);
     const describe = await this.#describer(scope, levels, signal);
     const referrersOf = await readReferrers({ ...this.#in, keys: this.#in.ring, scope, signal }, this.#in.rights);
+    const { nowMs, records } = await this.#in.subscribers.flagUse(scope, signal);
+    const flags = listFlags({
+      keys: keys.map(([key, layer]) => ({ ...key, changed: changes.get(layer)!.get(key.name) })),
+      layers: levels.flatMap(({ layers }) => layers).filter(({ document }) => !isSharedDocument(document)),
+      records: [...records.values()],
+      withMissing: scope.application !== undefined,
+      nowMs,
+    });
     return {
       release,
       rollingOut: levels.at(-1)!.rollingOut,
@@ -114,6 +123,7 @@ export class ConfigKeys {
       })),
       ...(scope.application !== undefined &&
         declared.byName.size > 0 && { declared: declared.list(keys.map(([{ name }]) => name)) }),
+      ...(flags.length > 0 && { flags }),
       profiles: profilesOf(levels),
       otherDocuments: levels.at(-1)!.otherDocuments,
     };

@@ -38,6 +38,7 @@ import { checkRelease } from '../reading/release-history.js';
 import { checkReferences } from '../references/reference-check.js';
 import type { Preflight } from '../subscribers/preflight.js';
 import { checkWait, type Subscribers } from '../subscribers/subscribers.js';
+import { checkKeepsFlagsInUse } from './flags-in-use.js';
 import type { Precondition } from './precondition.js';
 import type { CheckCall, ReleaseCheck } from './release-check.js';
 import type { Commit } from './commit.js';
@@ -212,6 +213,7 @@ export class Publisher {
       const staging = isStaged ? await this.#stage(policy, { ...intent, ...judging }, record) : AT_ONCE;
       // A rollback is the way out of an incident, so nothing may hold it up. A retry does not ask the replicas again.
       const mayFail = !force && (repeats ?? draft.rollbackOf) === undefined && record.changes.length > 0;
+      if (mayFail && draft.revertOf === undefined) await checkKeepsFlagsInUse(record, draft, context);
       if (mayFail) hasReplicas ??= await this.#checkAudience(intent, record, draft);
       found = { staging, warnings: [...call.warnings, ...staging.warnings], kept: draft.findings?.kept };
       const isOnTrial = author === CONTROLLER || (mayFail && hasReplicas === true && record.parent > 0);

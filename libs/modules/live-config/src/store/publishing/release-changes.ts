@@ -12,6 +12,7 @@ import type { MergeOptions, PublishOptions, ReleaseRequest } from '../../records
 import { budgetOf } from '../../values/background/run-in-background.js';
 import { checkOptionNames, checkWhole } from '../../values/check-value.js';
 import { ConflictError, InvalidInputError } from '../../values/errors.js';
+import { describeFlagStep } from '../../values/flags/describe.js';
 import type { KeyEdit } from '../../values/keys/types.js';
 import { limits } from '../../values/limits.js';
 import { checkScope, checkText, documentId } from '../../values/names.js';
@@ -20,6 +21,9 @@ import { type ReadContext, readState } from '../planning/stored-scope.js';
 import { PUBLISH_OPTIONS, RELEASE_REQUEST } from '../store-options.js';
 import type { Subscribers } from '../subscribers/subscribers.js';
 import type { Intent } from './publisher.js';
+
+/** A step may add hundreds of tenants, and a comment is one line. */
+const STEP_LENGTH_MAX = 200;
 
 /** What a request needs to read the state of its scope. */
 export interface StateSources extends Pick<ReadContext, 'keys' | 'reader'> {
@@ -94,7 +98,10 @@ export function checkMergeOptions({ keep = [], renamedFrom, take = [] }: MergeOp
 /** Names the keys, for a release that has no comment. */
 function summaryOf(edits: readonly KeyEdit[], documentCount: number): string {
   const others = edits.length + documentCount - 1;
-  return edits.length === 0 ? '' : `changed ${edits[0]!.name}${others > 0 ? ` and ${others} more` : ''}`;
+  if (edits.length === 0) return '';
+  const { flag, name } = edits[0]!;
+  const first = flag === undefined ? `changed ${name}` : describeFlagStep(name, flag).slice(0, STEP_LENGTH_MAX);
+  return `${first}${others > 0 ? ` and ${others} more` : ''}`;
 }
 
 /** The reason of an emergency is the comment of its release. @throws InvalidInputError */

@@ -1,11 +1,12 @@
 import { ErrorCode, nodeName } from '@corral/model';
 import { backoffMs } from '@corral/primitives';
-import { type HostClock, pauseUnlessAborted } from '@corral/timing';
+import { type HostClock, inBatches, pauseUnlessAborted } from '@corral/timing';
 import { KeyReader } from '../../plan/key-reader.js';
 import { WHOLE_DOCUMENT } from '../../plan/merge-keys.js';
 import { type Ack, withoutDetails } from '../../records/ack.js';
 import { type CurrentRelease, releaseFor } from '../../records/current-release.js';
 import { type Ending, endingNameOf, isAbrupt } from '../../records/ending.js';
+import type { FlagUseRecord } from '../../records/flag-use.js';
 import { applicationOfAck, isApplicationNode, partsOfAckName } from '../../records/paths.js';
 import type { AcknowledgementReport, EndedSubscriber, PublishWait, SubscriberInfo } from '../../records/types.js';
 import type { Fleet } from '../../rollout/groups.js';
@@ -15,9 +16,10 @@ import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { InvalidInputError, NotFoundError } from '../../values/errors.js';
 import { DeclaredKeys } from '../../values/keys/declared-keys.js';
 import { describeScope, type Scope } from '../../values/names.js';
-import { childrenOf, type ConfigClient, hasCode, withSignal } from '../../znodes/client-port.js';
+import { childrenOf, type ConfigClient, hasCode, unlessDenied, withSignal } from '../../znodes/client-port.js';
 import { readDeclaredKeys } from '../../znodes/declaration-store.js';
 import { ENDINGS_RETAINED, takeCensus, writeEnding } from '../../znodes/endings.js';
+import { readFlagUse } from '../../znodes/flag-use-store.js';
 import { readAcks } from '../../znodes/read-acks.js';
 import type { ScopeReader } from '../../znodes/scope-reader.js';
 import { type Withdrawals, withdrawalsSince } from '../../znodes/withdrawals.js';
@@ -85,6 +87,23 @@ export class Subscribers {
       if (hasCode(error, ErrorCode.noAuth)) return DeclaredKeys.NONE;
       throw error;
     }
+  }
+
+  /** Returns the reported use of flags by application. For the defaults of a namespace, it reads all its applications. */
+  async flagUse(
+    { application, namespace }: Scope,
+    signal?: AbortSignal,
+  ): Promise<{ readonly records: ReadonlyMap<string, FlagUseRecord>; readonly nowMs: number }> {
+    const names =
+      application === undefined
+        ? ((await this.#reader.applications(namespace, signal).catch(unlessDenied)) ?? [])
+        : [application];
+    const records = new Map<string, FlagUseRecord>();
+    await inBatches(names, async (name) => {
+      const record = await readFlagUse(this.#client, this.#reader.paths({ namespace, application: name }), signal);
+      if (record !== undefined) records.set(name, record);
+    });
+    return { records, nowMs: this.#clock.wallClockMs() };
   }
 
   /** Returns the profiles of each present subscriber, without reading its record. */

@@ -11,10 +11,12 @@ import type { InstanceIdentity } from '../../records/rollout-spec.js';
 import type { Removal } from '../../records/types.js';
 import { countQuestionsOf, type Level, soakOf, trialKey, trialsOf } from '../../rollout/trials.js';
 import { maskSecrets } from '../../values/encryption/mask-secrets.js';
+import type { FlagCount } from '../../values/flags/types.js';
 import type { Declaration } from '../../values/keys/declaration.js';
 import type { Scope } from '../../values/names.js';
 import { type ConfigClient, hasCode, isConnectionLost, unlessDenied } from '../../znodes/client-port.js';
 import { storeDeclaration } from '../../znodes/declaration-store.js';
+import { storeFlagCounts } from '../../znodes/flag-use-store.js';
 import { type CurrentZnode, ScopeReader } from '../../znodes/scope-reader.js';
 import { CanaryOffer } from '../choosing/canary-offer.js';
 import { Peers } from '../choosing/peers.js';
@@ -144,6 +146,12 @@ export class EnsembleSource implements ReleaseSource<Releases> {
   async declare(declaration: Declaration): Promise<string | undefined> {
     const paths = this.#reader.paths(this.#settings.scope);
     return storeDeclaration(this.#client, paths, declaration, this.#subscriber.closed).catch(unlessDenied);
+  }
+
+  async reportFlags(counts: readonly FlagCount[], signal: AbortSignal): Promise<void> {
+    const { clock, scope } = this.#settings;
+    const call = { nowMs: clock.wallClockMs(), signal };
+    await storeFlagCounts(this.#client, this.#reader.paths(scope), counts, call).catch(unlessDenied);
   }
 
   async choose(wanted: Releases, hasNothingToKeep: boolean): Promise<Choice<Releases>> {

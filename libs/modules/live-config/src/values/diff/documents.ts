@@ -1,5 +1,7 @@
 import type { DocumentFormat } from '../documents.js';
 import { isEncrypted, MASK, maskTokens } from '../encryption/encrypted-value.js';
+import { flagChangesOf } from '../flags/changes.js';
+import type { FlagChange } from '../flags/types.js';
 import { parseContent } from '../formats/parse.js';
 import { byId, documentId, type DocumentKey } from '../names.js';
 import { type ConfigValue, leavesOf } from '../tree.js';
@@ -19,6 +21,8 @@ export interface DocumentDiff extends DocumentKey {
   readonly kind: 'added' | 'changed' | 'removed';
   /** By path; empty for `text`, and when only layout or comments differ. */
   readonly values: readonly ValueChange[];
+  /** The feature flags among those values, in words. It is absent if no definition differs. */
+  readonly flags?: readonly FlagChange[] | undefined;
   /** By line, as `diff -u` shows it. */
   readonly text: string;
 }
@@ -52,19 +56,25 @@ function diffDocument(
 ): DocumentDiff | undefined {
   const { name, profile } = (after ?? before)!;
   if (before?.content === after?.content && before?.format === after?.format) return undefined;
+  const [old, fresh] = [valuesIn(before), valuesIn(after)];
+  const values = diffValues(leavesIn(old), leavesIn(fresh));
   return {
     ...(profile === undefined ? {} : { profile }),
     name,
     kind: before === undefined ? 'added' : after === undefined ? 'removed' : 'changed',
-    values: diffValues(leavesIn(before), leavesIn(after)),
+    values,
+    ...flagChangesOf(old, fresh, values, (value) => hide(value) === MASK),
     // Masked afterwards, so that a secret that has changed is a line that has changed.
     text: maskTokens(unifiedDiff(before?.content ?? '', after?.content ?? '')),
   };
 }
 
-export function leavesIn(document: Omit<DiffableDocument, 'hash'> | undefined): Map<string, ConfigValue> {
-  if (document === undefined || document.format === 'text' || isEncrypted(document.content)) return new Map();
-  return new Map(leavesOf(parseContent(document.format, document.content, documentId(document))));
+export const leavesIn = (values: ConfigValue | undefined): Map<string, ConfigValue> =>
+  new Map(values === undefined ? [] : leavesOf(values));
+
+export function valuesIn(document: Omit<DiffableDocument, 'hash'> | undefined): ConfigValue | undefined {
+  if (document === undefined || document.format === 'text' || isEncrypted(document.content)) return undefined;
+  return parseContent(document.format, document.content, documentId(document));
 }
 
 export function diffValues(

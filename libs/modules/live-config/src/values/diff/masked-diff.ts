@@ -6,9 +6,10 @@ import {
 } from '../encryption/encrypted-document.js';
 import { isEncrypted, MASK } from '../encryption/encrypted-value.js';
 import type { KeyRing } from '../encryption/key-ring.js';
+import { flagChangesOf } from '../flags/changes.js';
 import type { Scope } from '../names.js';
-import { type ConfigValue, leavesOf } from '../tree.js';
-import { diffValues, type DocumentDiff, leavesIn } from './documents.js';
+import type { ConfigValue } from '../tree.js';
+import { diffValues, type DocumentDiff, leavesIn, valuesIn } from './documents.js';
 import { unifiedDiff } from './lines.js';
 
 export type StoredPair = readonly [before: EncryptableDocument | undefined, after: EncryptableDocument | undefined];
@@ -27,9 +28,8 @@ export function maskedDiff(
   if (isSame(before, after)) return [];
   const { name, profile } = (after ?? before)!;
   const isWholeSecret = [before, after].some((one) => one !== undefined && (one.encrypted || isSecret(one.content)));
-  const [old, fresh] = parsed
-    ? [new Map(leavesOf(parsed[0])), new Map(leavesOf(parsed[1]))]
-    : [leavesIn(before), leavesIn(after)];
+  const [oldValues, freshValues] = parsed ?? [valuesIn(before), valuesIn(after)];
+  const [old, fresh] = [leavesIn(oldValues), leavesIn(freshValues)];
   // A document that gains or loses its encryption changes every value, although their texts are the same.
   const isTurned = before !== undefined && after !== undefined && before.encrypted !== after.encrypted;
   const values = diffValues(isTurned ? new Map([...old.keys()].map((path) => [path, { path }])) : old, fresh).map(
@@ -52,6 +52,7 @@ export function maskedDiff(
       name,
       kind: before === undefined ? 'added' : after === undefined ? 'removed' : 'changed',
       values,
+      ...(!isWholeSecret && flagChangesOf(oldValues, freshValues, values, isSecret)),
       text: isText ? unifiedDiff(before?.content ?? '', after?.content ?? '') : '',
     },
   ];

@@ -3,7 +3,7 @@ import type { DocumentFormat, DocumentWrite } from '../documents.js';
 import { beginningsOf } from '../dotted-keys.js';
 import { inMergeOrder } from '../effective.js';
 import { InvalidInputError } from '../errors.js';
-import { isFlagDefinition } from '../flags.js';
+import { isFlagDefinition } from '../flags/definition.js';
 import { parseContent } from '../formats/parse.js';
 import { isWithin } from '../keys/key-names.js';
 import type { KeyEdit } from '../keys/types.js';

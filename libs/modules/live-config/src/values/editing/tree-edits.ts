@@ -1,5 +1,5 @@
 /** Says what an edit means, by making it in the values of a document. The edited text must then have exactly these values. */
-import { isFlagDefinition } from '../flags.js';
+import { isFlagDefinition } from '../flags/definition.js';
 import { parseContent } from '../formats/parse.js';
 import { type ConfigTree, type ConfigValue, isTree } from '../tree.js';
 import { findPath, isList, nameOfPath, newPath, type Path, pathsToRemove, valueAtPath } from './key-path.js';

@@ -1,7 +1,7 @@
 /** A person types only text, so `15` may be a number or a version. The writer, a schema or the replaced value decides which it is. */
 import { isEncrypted } from '../encryption/encrypted-value.js';
 import { InvalidInputError } from '../errors.js';
-import { isFlagDefinition } from '../flags.js';
+import { isFlagDefinition } from '../flags/definition.js';
 import { jsonIn, namesQuantity } from '../keys/key-names.js';
 import type { KeyEdit } from '../keys/types.js';
 import { hasOnlyMarks } from '../references/marks.js';

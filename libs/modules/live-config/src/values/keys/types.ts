@@ -1,3 +1,4 @@
+import type { FlagStep, ListedFlag } from '../flags/types.js';
 import type { Scope } from '../names.js';
 import type { ConfigValue } from '../tree.js';
 import type { DeclaredKey } from './declaration.js';
@@ -23,6 +24,8 @@ export interface KeyEdit {
   readonly isNumber?: boolean | undefined;
   /** Takes the key, or the section, out of its documents. An inherited value then applies again. */
   readonly unset?: boolean | undefined;
+  /** Changes a feature flag, whose name is such as `flags.new-checkout`. It takes the place of `text`. */
+  readonly flag?: FlagStep | undefined;
 }
 
 /** What a comparison must know about a key. It contains no secret, so it can travel to another environment. */
@@ -97,6 +100,8 @@ export interface KeyTable {
   readonly keys: readonly EffectiveKey[];
   /** The keys that the running replicas of an application have declared, whether or not they are set. */
   readonly declared?: readonly ListedDeclaredKey[] | undefined;
+  /** The feature flags among the keys, and those that code asks for although nobody has defined them. It is absent if there are none. */
+  readonly flags?: readonly ListedFlag[] | undefined;
   /** All profiles that have a document in the scope or in its defaults. */
   readonly profiles: readonly string[];
   /** The documents that have no keys to show: plain texts, and those that cannot be decrypted. */

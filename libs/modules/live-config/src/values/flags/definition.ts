@@ -1,4 +1,4 @@
-import { type ConfigTree, type ConfigValue, isTree } from './tree.js';
+import { type ConfigTree, type ConfigValue, isTree } from '../tree.js';
 
 /** Whether a key holds a whole definition in flagd's format. Its parts make sense only together, so it counts as one value. */
 export const isFlagDefinition = (name: string, value: ConfigValue | undefined): value is ConfigTree =>

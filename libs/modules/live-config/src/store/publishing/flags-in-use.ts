@@ -1,0 +1,71 @@
+/** Code that asks for a removed flag silently gets its own default, so a release must not remove a flag that is in use. */
+import { isDeepStrictEqual } from 'node:util';
+import { type Draft, inlineOf } from '../../plan/draft.js';
+import { isInUse } from '../../records/flag-use.js';
+import type { ReleaseRecord } from '../../records/record.js';
+import { inMergeOrder } from '../../values/effective.js';
+import { InvalidInputError } from '../../values/errors.js';
+import { flagsIn } from '../../values/flags/changes.js';
+import { valueAt } from '../../values/look-up.js';
+import { describeScope, documentId, type Scope } from '../../values/names.js';
+import { isSharedDocument } from '../../values/references/marks.js';
+import { mergeLayers } from '../../values/removals.js';
+import { isTree } from '../../values/tree.js';
+import { unlessDenied } from '../../znodes/client-port.js';
+import type { ReadContext } from '../planning/stored-scope.js';
+import { type Outline, readLiveOutlines, readOutline } from '../references/outline.js';
+import type { Subscribers } from '../subscribers/subscribers.js';
+
+const NAMES_MAX = 5;
+
+/** @throws InvalidInputError */
+export async function checkKeepsFlagsInUse(
+  record: ReleaseRecord,
+  draft: Draft,
+  context: ReadContext & { readonly subscribers: Subscribers },
+): Promise<void> {
+  const { scope, signal, subscribers, reader } = context;
+  const { nowMs, records } = await subscribers.flagUse(scope, signal);
+  const users = [...records]
+    .map(([application, { flags }]) => ({
+      application,
+      names: flags.filter((use) => isInUse(use, nowMs)).map(({ name }) => name),
+    }))
+    .filter(({ names }) => names.length > 0);
+  if (users.length === 0) return;
+  const before = await readOutline((await reader.intactRecord(scope, record.parent, signal))?.documents ?? [], context);
+  const after = await readOutline(draft.documents, { ...context, inline: inlineOf(draft) });
+  const sectionsOf = (outline: Outline): unknown[] =>
+    outline.map((each) => [documentId(each), valueAt(each.value, 'flags')]);
+  if (isDeepStrictEqual(sectionsOf(before), sectionsOf(after))) return;
+  for (const { application, names } of users) {
+    const user = { namespace: scope.namespace, application };
+    const isOwn = scope.application !== undefined;
+    const otherScope: Scope = isOwn ? { namespace: scope.namespace } : user;
+    const other = (await readLiveOutlines({ ...context, scope: otherScope }).catch(unlessDenied))?.outlines[0] ?? [];
+    const levelsOf = (changed: Outline): Outline[] => (isOwn ? [other, changed] : [changed, other]);
+    const inUse = await subscribers.profilesInUse(user, signal);
+    // A job that runs now and then is not present, so its profiles are not known.
+    const known = [[], ...new Set([...before, ...other].flatMap(({ profile }) => profile ?? []))].map((each) =>
+      [each].flat(),
+    );
+    for (const profiles of new Map((inUse.length > 0 ? inUse : known).map((each) => [each.join(), each])).values()) {
+      const had = flagsSeenBy(profiles, levelsOf(before));
+      const has = flagsSeenBy(profiles, levelsOf(after));
+      const lost = names.filter((name) => had.has(name) && !has.has(name)).sort();
+      if (lost.length > 0)
+        throw new InvalidInputError(
+          lost
+            .slice(0, NAMES_MAX)
+            .map((name) => `flags.${name}`)
+            .join(', '),
+          `would be removed, although ${describeScope(user)} has evaluated it within the last day; remove it from the code first, or pass --force`,
+        );
+    }
+  }
+}
+
+function flagsSeenBy(profiles: readonly string[], levels: readonly Outline[]): ReadonlyMap<string, unknown> {
+  const documents = levels.flatMap((level) => inMergeOrder(level, profiles)).filter((each) => !isSharedDocument(each));
+  return flagsIn(mergeLayers(documents.map(({ value }) => value).filter(isTree)));
+}
