@@ -250,6 +250,12 @@ groups:
         annotations:
           summary: 'replicas have crashed, or jobs or routes have got worse, after {{ $value }} releases of configuration'
           action: 'The timeline names the release and the figures under release.suspected, and says whether going back has helped. If it is the cause nevertheless, run "corral config rollback SCOPE".'
+      - alert: CorralScheduledChangeFailed
+        expr: 'max(corral_platform_scheduled_changes_failed) > 0'
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} scheduled changes or reverts of configuration could not be released'
+          action: '"corral doctor" names each with its reason. Make the change by hand if it is still wanted, and dismiss the failure with "corral config cancel SCOPE ID".'
   - name: corral-failover
     rules:
       # The other alerts of a group need the metrics of at least one agent.

@@ -410,7 +410,7 @@ const layers = {
       'serving',
       'importers',
     ],
-    npm: ['@bomb.sh/tab', '@commander-js/extra-typings', '@exodus/bytes', 'commander', 'yaml'],
+    npm: ['@bomb.sh/tab', '@commander-js/extra-typings', '@exodus/bytes', 'commander', 'luxon', 'yaml'],
   },
 };
 

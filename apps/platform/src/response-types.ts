@@ -112,6 +112,7 @@ declare module './transport/http/openapi/response.decorators.js' {
     ReleaseDiff: configInternal.ReleaseDiff;
     ReleaseList: api.ReleaseList;
     ReleaseResult: config.ReleaseResult;
+    ScheduledChange: config.ScheduledChange;
     RevealedValue: api.RevealedValue;
     Rollout: configInternal.RolloutState;
     RolloutList: api.RolloutList;

@@ -287,6 +287,16 @@ export interface paths {
       readonly 200: components['schemas']['ScopeStatus'];
     };
   };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/scheduled-changes': {
+    readonly get: { readonly 200: { readonly changes: readonly components['schemas']['ScheduledChange'][] } };
+    readonly post: {
+      readonly body: components['schemas']['ScheduleDto'];
+      readonly 201: components['schemas']['ScheduledChange'];
+    };
+  };
+  readonly '/v1/config/namespaces/{namespace}/applications/{application}/scheduled-changes/{id}/cancel': {
+    readonly post: { readonly 200: components['schemas']['ScheduledChange'] };
+  };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/effective': {
     readonly get: {
       readonly query: {
@@ -1215,10 +1225,11 @@ export interface components {
       readonly allowRefusals?: boolean;
       readonly allowSlower?: boolean;
       readonly watchMs?: number;
+      readonly rollout?: components['schemas']['RolloutDto'];
+      readonly forMs?: number;
       readonly source?: components['schemas']['SourceDto'];
       readonly emergency?: string;
       readonly wait?: components['schemas']['WaitDto'];
-      readonly rollout?: components['schemas']['RolloutDto'];
     };
     readonly CheckReleaseDto: {
       readonly changes: readonly components['schemas']['ChangeDto'][];
@@ -1282,6 +1293,30 @@ export interface components {
     };
     readonly PromoteDto: { readonly release?: number; readonly stage?: number };
     readonly AbortDto: { readonly reason: string };
+    readonly ScheduleDto: {
+      readonly author?: string;
+      readonly comment?: string;
+      readonly expectedRelease?: number;
+      readonly fence?: components['schemas']['FenceDto'];
+      readonly changes: readonly components['schemas']['ChangeDto'][];
+      readonly edits?: readonly components['schemas']['KeyEditDto'][];
+      readonly revert?: number;
+      readonly file?: string;
+      readonly reapply?: boolean;
+      readonly renamedFrom?: string;
+      readonly take?: readonly string[];
+      readonly keep?: readonly string[];
+      readonly force?: boolean;
+      readonly promotedFrom?: string;
+      readonly schemas?: { readonly [key: string]: unknown };
+      readonly strategy?: string;
+      readonly allowRefusals?: boolean;
+      readonly allowSlower?: boolean;
+      readonly watchMs?: number;
+      readonly rollout?: components['schemas']['RolloutDto'];
+      readonly forMs?: number;
+      readonly atMs: number;
+    };
     readonly PreflightAnswerDto: { readonly id: string; readonly error?: string };
     readonly RequestCountsDto: { readonly total: number; readonly failed: number; readonly refused?: number };
     readonly RouteCountsDto: { readonly route: string; readonly counts: readonly number[] };
@@ -1749,6 +1784,8 @@ export interface components {
       readonly schemas: readonly string[];
       readonly promotedFrom?: string;
       readonly warnings?: readonly string[];
+      readonly atMs?: number;
+      readonly forMs?: number;
       readonly decision?: {
         readonly by: string;
         readonly atMs: number;
@@ -1780,6 +1817,8 @@ export interface components {
       readonly schemas: readonly string[];
       readonly promotedFrom?: string;
       readonly warnings?: readonly string[];
+      readonly atMs?: number;
+      readonly forMs?: number;
       readonly decision?: {
         readonly by: string;
         readonly atMs: number;
@@ -2668,6 +2707,7 @@ export interface components {
       readonly source?: { readonly plan: string; readonly commit?: string; readonly name?: string };
       readonly promotedFrom?: string;
       readonly approvedBy?: string;
+      readonly scheduled?: string;
       readonly emergency?: true;
       readonly release: number;
       readonly parent: number;
@@ -2703,7 +2743,28 @@ export interface components {
         readonly evidence?: 'health' | 'presence' | 'requests';
       }[];
       readonly kept?: readonly { readonly document: string; readonly name: string }[];
+      readonly end?: components['schemas']['ScheduledChange'];
       readonly warnings?: readonly string[];
+    };
+    readonly ScheduledChange: {
+      readonly id: string;
+      readonly scope: { readonly namespace: string; readonly application?: string };
+      readonly status: 'cancelled' | 'failed' | 'pending' | 'released' | 'replaced' | 'scheduled';
+      readonly atMs?: number;
+      readonly forMs?: number;
+      readonly reverts?: readonly number[];
+      readonly author: string;
+      readonly comment: string;
+      readonly createdAtMs: number;
+      readonly keys: readonly { readonly document: string; readonly name: string }[];
+      readonly documents: readonly components['schemas']['DocumentDiff'][];
+      readonly outcome?: {
+        readonly atMs: number;
+        readonly release?: number;
+        readonly reason?: string;
+        readonly by?: string;
+      };
+      readonly isDismissed?: true;
     };
     readonly RevealedValue: { readonly value: unknown };
     readonly Rollout: {

@@ -14,6 +14,7 @@ import * as interfaces from './drivers.js';
 import type { Body } from '../support/http-api.js';
 import { InterfaceStage, tokenOf } from './interface-stage.js';
 import { incidentsSuite, safeguardsSuite } from './safeguards.suite.js';
+import { scheduleSuite } from './schedule.suite.js';
 import { secretKeysSuite } from './secret-keys.suite.js';
 
 type Interface = keyof typeof interfaces;
@@ -53,6 +54,7 @@ deliverySuite(stage);
 encryptionSuite(stage);
 safeguardsSuite(stage);
 incidentsSuite(stage);
+scheduleSuite(stage);
 secretKeysSuite(stage);
 describe('corral failover check', () => failoverCheckSuite(stage));
 describe('the readiness of a failover group', () => readinessSuite(stage));

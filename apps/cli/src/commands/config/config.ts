@@ -13,6 +13,7 @@ import { definePolicy } from './policy.js';
 import { definePublish } from './publish.js';
 import { defineReads } from './reads.js';
 import { defineReleases } from './releases.js';
+import { defineSchedule } from './schedule.js';
 import { defineSchema } from './schema.js';
 import { defineSet } from './set.js';
 
@@ -32,6 +33,7 @@ export const config: DefineCommand = (group) => {
   defineSchema(group);
   defineEncryption(group);
   defineReleases(group);
+  defineSchedule(group);
   definePolicy(group);
   defineImport(group);
   defineExport(group);

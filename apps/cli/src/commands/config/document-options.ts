@@ -10,7 +10,7 @@ import type {
   ReleaseResult,
   RolloutSpec,
 } from '@corral/live-config';
-import { checkStrategy } from '@corral/live-config/internal';
+import { checkStrategy, utcText } from '@corral/live-config/internal';
 import { CommandFailedError } from '../../command.js';
 import { durationMs, listed } from '../../command-line/parsers.js';
 import { withoutControls } from '../../output/coloured-diff.js';
@@ -164,6 +164,9 @@ export async function printRelease(
       isUnchanged
         ? `nothing to release: ${scope} stays at release ${release}`
         : `${staged ? 'rolling out' : 'released'} ${scope} ${release}${isDefaults ? `: the defaults of all applications in namespace ${scope}` : ''}`,
+      ...(result.end === undefined
+        ? []
+        : [`it is reverted at ${utcText(result.end.atMs!)}, unless ${result.end.id} is cancelled`]),
       ...(result.strategySkipped === undefined ? [] : [skippedInWords(result.strategySkipped)]),
       ...driftLines(result.kept).map(printable),
     ]);

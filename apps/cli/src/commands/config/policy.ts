@@ -1,6 +1,6 @@
 import type { Command } from '@commander-js/extra-typings';
 import type { Approval, NamespacePolicy, PolicyRules } from '@corral/live-config';
-import { describeScope, documentId } from '@corral/live-config/internal';
+import { describeScope, documentId, utcText } from '@corral/live-config/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { notes } from '../../command-line/command-table.js';
 import { outputOption, show } from '../../output/output-option.js';
@@ -10,6 +10,7 @@ import { diffLines, printable, stageLines } from './as-code/plan-lines.js';
 import { awaitRelease, exitUnlessServed, waitingOf } from './await-release.js';
 import { confirmedOption, keyFileOption, printWarnings, waitOption } from './document-options.js';
 import { readSpec } from './read-spec.js';
+import { lastingText } from './schedule.js';
 import { withStore } from './with-store.js';
 
 const ofNamespace = (parent: Command, name: string, summary: string) =>
@@ -51,6 +52,7 @@ export function definePolicy(parent: Command): void {
         '',
         ...diffLines([...one.documents, ...schemas]).map(printable),
         ...(one.promotedFrom === undefined ? [] : [printable(`promoted from ${one.promotedFrom}`)]),
+        ...((one.atMs ?? one.forMs) === undefined ? [] : [timeText(one)]),
         ...stageLines(one).map(printable),
         ...(one.warnings ?? []).map((warning) => printable(`warning: ${warning}`)),
       ]);
@@ -66,6 +68,8 @@ export function definePolicy(parent: Command): void {
         const approval = await store.approve({ namespace, id });
         const [scope, release] = [describeScope(approval.scope), approval.decision?.release];
         printWarnings(approval.warnings);
+        if (approval.atMs !== undefined)
+          return show(options, approval, () => [`approved ${id}: ${scope} ${timeText(approval)}`]);
         await show(options, approval, () => [
           `approved ${id}: ${release === undefined ? `removed ${scope}` : `${scope} ${release}`}`,
         ]);
@@ -82,6 +86,9 @@ export function definePolicy(parent: Command): void {
       await show(options, approval, () => [`rejected ${id}`]);
     });
 }
+
+const timeText = ({ atMs, forMs }: Approval): string =>
+  `is due ${atMs === undefined ? 'when it is approved' : `at ${utcText(atMs)}`}${lastingText(forMs)}`;
 
 const approvalTable = (approvals: readonly Approval[]): string[] =>
   tableOf([

@@ -29,12 +29,16 @@ import { CommandFailedError } from '../../command.js';
 import { emergencyOption, keyFileOption, keyOf, merging, ofScope, releasing } from './document-options.js';
 import { readText } from './read-spec.js';
 import { dryRunOption, releaseChange } from './release-change.js';
+import { timed } from './schedule.js';
 import { documentIfAny, withWritableStore } from './with-store.js';
 import { warnOfDoubts } from './yaml-doubts.js';
 
 export function definePublish(parent: Command): void {
   releasing(
-    merging(ofScope(parent, 'publish', 'release a file as a document'), 'that of the file, without its directories'),
+    merging(
+      timed(ofScope(parent, 'publish', 'release a file as a document')),
+      'that of the file, without its directories',
+    ),
   )
     .description(
       'Release what has changed in a file since it was last published under its name. Keys from other files and edits by hand stay.',

@@ -2,12 +2,16 @@ import { Option } from '@commander-js/extra-typings';
 import type { ConfigApi, RequestOf } from '@corral/api';
 import type { ReleasePlan, ReleaseResult } from '@corral/live-config';
 import { checkScope } from '@corral/live-config/internal';
+import { CommandFailedError, ExitCode } from '../../command.js';
+import { hostOf } from '../../host/system-host.js';
+import { show } from '../../output/output-option.js';
 import { printRelease, type ReleaseOptions, rolloutOf } from './document-options.js';
-import { type StoreOptions, withStore } from './with-store.js';
+import { scheduledLines, type TimeFlags } from './schedule.js';
+import { type StoreOptions, targetFlagOf, withStore } from './with-store.js';
 
 type Request = RequestOf<ConfigApi['publish']>;
 
-export interface ChangeFlags extends ReleaseOptions, StoreOptions {
+export interface ChangeFlags extends ReleaseOptions, StoreOptions, TimeFlags {
   readonly dryRun?: boolean | undefined;
   readonly emergency?: string | undefined;
 }
@@ -25,6 +29,7 @@ export function publishOrPlan(
     allowRefusals: _refusals,
     allowSlower: _slower,
     comment: _comment,
+    forMs: _forMs,
     promotedFrom: _origin,
     watchMs: _watchMs,
     ...change
@@ -35,11 +40,30 @@ export function publishOrPlan(
 /** Completes a change with what the flags of its command say. */
 export function requestOf(scope: string, flags: ChangeFlags, change: Partial<Request>): Request {
   const { comment, emergency } = flags;
-  return { ...checkScope(scope), changes: [], comment, emergency, ...rolloutOf(flags), ...change };
+  return { ...checkScope(scope), changes: [], comment, emergency, forMs: flags.for, ...rolloutOf(flags), ...change };
 }
 
-/** Publishes or plans a change, and prints the outcome. */
+/** Publishes, plans or schedules a change, and prints the outcome. */
 export async function releaseChange(scope: string, flags: ChangeFlags, change: Partial<Request>): Promise<void> {
-  const result = await withStore(flags, (store) => publishOrPlan(store, flags, requestOf(scope, flags, change)));
+  const request = requestOf(scope, flags, change);
+  const atMs = flags.at === undefined ? undefined : await dueTimeOf(flags.at, flags);
+  if (atMs !== undefined && flags.dryRun !== true) return schedule(flags, request, atMs);
+  const result = await withStore(flags, (store) => publishOrPlan(store, flags, request));
   await printRelease(flags, scope, result);
+}
+
+/** The library for time zones is loaded only here, because every other command would start later for it. */
+async function dueTimeOf(text: string, flags: StoreOptions): Promise<number> {
+  const { confirmedDueTime } = await import('./due-time.js');
+  return confirmedDueTime(text, hostOf(flags).clock.wallClockMs());
+}
+
+async function schedule(flags: ChangeFlags, { emergency: _none, ...request }: Request, atMs: number): Promise<void> {
+  const change = await withStore(flags, (store) => store.schedule({ ...request, atMs }));
+  await show(flags, change, () => scheduledLines(change));
+  if (change.status !== 'pending') return;
+  const approving = `corral config approve ${change.scope.namespace} ${change.id}${targetFlagOf(flags)}`;
+  throw new CommandFailedError(`a second identity must approve the change before its time: ${approving}`, {
+    exitCode: ExitCode.awaitsApproval,
+  });
 }

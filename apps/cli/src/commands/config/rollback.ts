@@ -19,6 +19,7 @@ import {
   stagesOf,
 } from './document-options.js';
 import { type ChangeFlags, dryRunOption, releaseChange } from './release-change.js';
+import { timed } from './schedule.js';
 import { targetFlagOf, withWritableStore } from './with-store.js';
 
 interface RollbackFlags extends ChangeFlags {
@@ -57,7 +58,7 @@ export function defineRollback(parent: Command): void {
 }
 
 export function defineRevert(parent: Command): void {
-  releasing(ofScope(parent, 'revert', 'undo the keys of one release'))
+  releasing(timed(ofScope(parent, 'revert', 'undo the keys of one release')))
     .description(
       'Give the keys that a release has changed their earlier values, and keep all other changes. It is refused if one of those keys has changed since.',
     )

@@ -4,13 +4,14 @@ import { SHARED_DOCUMENT } from '@corral/live-config/internal';
 import { notes } from '../../command-line/command-table.js';
 import { emergencyOption, keyFileOption, keyOf, ofScope, releasing, sharedOption } from './document-options.js';
 import { dryRunOption, releaseChange } from './release-change.js';
+import { timed } from './schedule.js';
 
 const DESCRIPTION = `Set keys in the documents that have them, and publish the result. Other values and
 comments are kept. The text is read as the type that the key has, or is refused; --type changes
 the type. For a new key, it is read as JSON if possible. A value that is encrypted stays encrypted. {corral:ref:KEY} refers to another key, and {corral:shared:KEY} to a shared value. Put a step with dots in quotes: 'limits."api.example.com"=5'.`;
 
 export function defineSet(parent: Command): void {
-  releasing(ofScope(parent, 'set', 'set values in a document'))
+  releasing(timed(ofScope(parent, 'set', 'set values in a document')))
     .description(DESCRIPTION)
     .argument('<name=value...>', 'such as currency=EUR, server.port=8080 or hosts[1]=b', assignments)
     .addOption(

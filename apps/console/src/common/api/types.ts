@@ -59,6 +59,7 @@ export type ReleasePlan = Schemas['ReleasePlan'];
 export type ReleaseResult = Schemas['ReleaseResult'];
 export type Role = Grant['role'];
 export type RolloutList = Schemas['RolloutList'];
+export type ScheduledChange = Schemas['ScheduledChange'];
 export type Schema = Schemas['SchemaDto']['schema'];
 export type ScopeStatus = Schemas['ScopeStatus'];
 export type ServiceCondition = Schemas['ConditionList']['services'][number];

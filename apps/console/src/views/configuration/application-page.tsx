@@ -13,6 +13,7 @@ import { useUrlState } from '../../common/ui/use-url-state.js';
 import { countOf } from '../../common/ui/words.js';
 import { Acknowledgement } from './acknowledgement.js';
 import { PendingApprovals } from './approvals/pending-approvals.js';
+import { ScheduledChanges } from './approvals/scheduled-changes.js';
 import { describeOutcome, releaseOrPropose } from './approvals/release-or-propose.js';
 import { CompareTab } from './compare/compare-tab.js';
 import { IncomingPromotion } from './compare/incoming-promotion.js';
@@ -65,6 +66,7 @@ export function ApplicationPage({ scope }: { readonly scope: Scope }): React.JSX
       <ProblemNotice problem={status === undefined ? problem : undefined} />
       {status === undefined && problem === undefined && <Loader aria-label="Loading" />}
       <PendingApprovals {...scope} />
+      <ScheduledChanges scope={scope} />
       {status !== undefined && (
         <>
           {status.rollout !== undefined && <Rollout scope={scope} rollout={status.rollout} />}

@@ -1,3 +1,4 @@
+import type { StoredCaller } from '@corral/live-config/internal';
 import type { Caller } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
 import type { OpenIdTokens } from './openid-tokens.js';
@@ -53,6 +54,12 @@ export class AllTokens implements TokenStore {
 
   findByCertificate(subject: string): Caller | undefined {
     return this.#file.findByCertificate(subject);
+  }
+
+  async findAgain({ login, name }: StoredCaller): Promise<Caller | undefined> {
+    if (login !== undefined) return this.#openId.findByLogin(name, login);
+    await this.#stored?.refresh();
+    return this.#stored?.index.findByName(name) ?? this.#file.findByName(name);
   }
 
   isCurrent(caller: Caller): boolean {

@@ -1,4 +1,5 @@
 import { ProblemError } from '@corral/api';
+import type { Login } from '@corral/live-config/internal';
 import { describeError, type Logger } from '@corral/primitives';
 import type { Caller } from '@corral/serving';
 import type { HostClock } from '@corral/timing';
@@ -87,6 +88,12 @@ export class OpenIdTokens {
     if (caller === undefined || this.isCurrent(caller)) return caller;
     this.#verified.delete(key);
     return undefined;
+  }
+
+  /** Returns what the token file grants now to the groups that a user had at an earlier sign-in. */
+  findByLogin(name: string, login: Login): Caller | undefined {
+    const issuer = this.#issuers.find((each) => each.issuer === login.issuer);
+    return issuer && { name, login, grants: grantsOf(login, issuer) };
   }
 
   /** Verifies a token, after which `find` knows its caller if it is valid. `undefined`: there is nothing to verify. Rejects if its provider is unavailable. */
@@ -287,11 +294,18 @@ function callerOf(claims: JWTPayload, issuer: Issuer, isQualified: boolean): Cal
   const subject = claims.sub ?? '';
   const groups = [claimAt(claims, issuer.groupsClaim)].flat().filter((group) => typeof group === 'string');
   const names = [...NAME_CLAIMS.map((claim) => claims[claim]), subject];
+  // Only the groups that grant something are kept, because a user may have hundreds.
+  const login = { issuer: issuer.issuer, subject, groups: groups.filter((group) => issuer.groups.has(group)) };
   return {
     name: isQualified ? `${issuer.issuer}#${subject}` : subject,
     displayName: names.find((name): name is string => typeof name === 'string' && READABLE.test(name)),
-    grants: [...(issuer.subjects?.get(subject) ?? []), ...groups.flatMap((group) => issuer.groups.get(group) ?? [])],
+    grants: grantsOf(login, issuer),
+    login,
   };
+}
+
+function grantsOf({ groups, subject }: Login, issuer: Issuer): Caller['grants'] {
+  return [...(issuer.subjects?.get(subject) ?? []), ...groups.flatMap((group) => issuer.groups.get(group) ?? [])];
 }
 
 /** Names of claims may contain dots themselves, as `https://example.net/groups` and `kubernetes.io` do. */

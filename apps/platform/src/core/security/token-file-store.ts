@@ -52,6 +52,10 @@ export class TokenFileStore implements TokenStore {
     return this.#index.findByCertificate(subject);
   }
 
+  findByName(name: string): Caller | undefined {
+    return this.#index.findByName(name);
+  }
+
   get entries(): readonly TokenEntry[] {
     return this.#content.entries;
   }

@@ -38,6 +38,10 @@ export class TokenIndex {
     return this.#ifCurrent(this.#bySubject.get(subject));
   }
 
+  findByName(name: string): TokenEntry | undefined {
+    return [...this.#expiries.keys()].find((entry) => entry.name === name && this.isCurrent(entry));
+  }
+
   isCurrent(caller: object): boolean {
     const expiresAtMs = this.#expiries.get(caller as TokenEntry);
     return expiresAtMs !== undefined && (expiresAtMs === Infinity || expiresAtMs > this.#clock.wallClockMs());

@@ -1,3 +1,4 @@
+import type { StoredCaller } from '@corral/live-config/internal';
 import { ANONYMOUS, type Caller } from '@corral/serving';
 import type { Revocations } from './revocations.js';
 
@@ -13,6 +14,8 @@ export interface TokenStore {
   find(token: string): Caller | undefined;
   /** The caller whom a certificate of this subject stands for, in the form of RFC 2253. */
   findByCertificate?(subject: string): Caller | undefined;
+  /** Returns the author of a scheduled change with its present grants, or `undefined` if it has no valid token any more. */
+  findAgain?(caller: StoredCaller): Promise<Caller | undefined>;
   /** Whether the caller's token is still valid, with the same grants. */
   isCurrent(caller: Caller): boolean;
   /** Calls the listener when callers may have changed. */

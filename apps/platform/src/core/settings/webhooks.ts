@@ -9,6 +9,7 @@ export const EVENT_TYPES = [
   'config.released',
   'config.rolled_back',
   'config.suspected',
+  'config.schedule_failed',
   'approval.requested',
   'approval.approved',
   'approval.rejected',

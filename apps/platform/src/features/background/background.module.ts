@@ -1,7 +1,7 @@
 import { processFinder, setAsideFinder } from '@corral/api/internal';
 import { SpringMirror } from '@corral/importers';
 import { ConfigStore } from '@corral/live-config';
-import { createGates, RolloutController } from '@corral/live-config/internal';
+import { createGates, RolloutController, Scheduler } from '@corral/live-config/internal';
 import { Registry } from '@corral/registry';
 import type { Probes } from '@corral/registry/internal';
 import { HealthChecker, LeaseKeeper, VanishedInstanceProber } from '@corral/serving';
@@ -20,6 +20,7 @@ import { ConfigModule } from '../config/config.module.js';
 import { RegistryModule } from '../registry/registry.module.js';
 import { type BackgroundTask, BackgroundTasks } from './background-tasks.js';
 import { KeptZnodes } from './kept-znodes.js';
+import { presentRightsOf } from './present-rights.js';
 import { ProbeGuard } from './probe-guard.js';
 import { Rebalancer } from './rebalancer.js';
 import { Retention } from './retention.js';
@@ -57,6 +58,16 @@ const PROBES = Symbol('Probes');
           keys,
           isClockConfirmed,
           logger: libraryLogger(log, 'rollouts'),
+        }),
+    },
+    {
+      provide: Scheduler,
+      inject: [Ensemble, ConfigStore, SECRETS, LOG],
+      useFactory: ({ isClockConfirmed }: Ensemble, store: ConfigStore, { tokens }: Secrets, log: Logger) =>
+        new Scheduler(store, {
+          rightsOf: (author, scope) => presentRightsOf(tokens, author, scope),
+          isClockConfirmed,
+          logger: libraryLogger(log, 'schedule'),
         }),
     },
     {
@@ -136,7 +147,7 @@ const PROBES = Symbol('Probes');
       provide: BackgroundTasks,
       inject: [
         ...[Ensemble, LOG, RolloutController, LeaseKeeper, HealthChecker, VanishedInstanceProber, SpringMirror],
-        ...[KeptZnodes, Rebalancer, Retention],
+        ...[KeptZnodes, Rebalancer, Retention, Scheduler],
       ],
       useFactory: (ensemble: Ensemble, log: Logger, ...tasks: (BackgroundTask | undefined)[]) =>
         new BackgroundTasks(
@@ -152,12 +163,18 @@ export class BackgroundModule {
   constructor(
     metrics: PlatformMetrics,
     rollouts: RolloutController,
+    scheduler: Scheduler,
     @Inject(Rebalancer) rebalancer: Rebalancer | undefined,
   ) {
     metrics.gauge(
       'releases_suspected',
       'Releases in force after which something has got worse, for an hour. Only the platform that advances rollouts counts them.',
       () => rollouts.suspects.length,
+    );
+    metrics.gauge(
+      'scheduled_changes_failed',
+      'Scheduled changes and reverts that could not be released, for a day or until they are dismissed. Only the platform that releases them counts them.',
+      () => scheduler.failedCount,
     );
     metrics.counter(
       'connections_moved_total',

@@ -44,6 +44,8 @@ export class ConfigService extends ApiService<ConfigOperations> {
       preflight: (request, served) => withRights(served).preflight(request, served),
       rollback: (request, served) => withRights(served).rollback(request, served),
       emergencyRollback: (request, served) => withRights(served).emergencyRollback(request, served),
+      schedule: (request, served) => withRights(served).schedule(request, served),
+      cancelScheduled: (request, served) => withRights(served).cancelScheduled(request, served),
       promote: (request, served) => {
         authorizeAllSections(served.call.caller, theNamespace(request));
         return direct.promote(request, served);

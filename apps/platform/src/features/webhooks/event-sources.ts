@@ -1,7 +1,7 @@
 import type { EventKind } from '@corral/api';
 import { DEFAULTS, namesBelow } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
-import { ConfigStore, type ReleaseInfo } from '@corral/live-config';
+import { ConfigStore, type ReleaseInfo, type ScheduledChange } from '@corral/live-config';
 import { CONTROLLER } from '@corral/live-config/internal';
 import { Inject, Injectable } from '@nestjs/common';
 import { PLATFORM_CONFIG } from '../../core/core.tokens.js';
@@ -51,11 +51,19 @@ export class EventSources {
       `${this.config.configRoot}/_approvals`,
       this.ensemble.deadline(),
     );
+    let problems: Promise<ScheduledChange[]> | undefined;
+    const failures = (): Promise<ScheduledChange[]> =>
+      (problems ??= this.store.schedule.problems(this.#withDeadline()));
     return [
       ...namespaces.map((namespace) => ({
         name: `approvals,${namespace}`,
         namespace,
         events: () => this.#approvals(namespace),
+      })),
+      ...namespaces.map((namespace) => ({
+        name: `schedule,${namespace}`,
+        namespace,
+        events: async () => scheduleEventsOf(await failures(), namespace),
       })),
       ...scopes.map((summary) => ({
         name: `config,${summary.name.replace('/', ',')}`,
@@ -134,6 +142,14 @@ export class EventSources {
   #withDeadline(): { signal: AbortSignal } {
     return { signal: this.ensemble.deadline() };
   }
+}
+
+function scheduleEventsOf(problems: readonly ScheduledChange[], namespace: string): SourceEvent[] {
+  return problems.flatMap(({ author, comment, id, outcome, scope }): SourceEvent[] => {
+    if (outcome === undefined || scope.namespace !== namespace) return [];
+    const data = { namespace, application: scope.application ?? DEFAULTS, id, author, comment, reason: outcome.reason };
+    return [{ key: id, type: 'config.schedule_failed', atMs: outcome.atMs, data }];
+  });
 }
 
 /**

@@ -113,6 +113,8 @@ const SENTENCES: Readonly<Record<EventType, (data: EventData) => string>> = {
       ? `${scopeOf(data)}: ${data.author} ${undoneIn(data)}${noteOf(data.comment)}`
       : `${scopeOf(data)}: release ${data.release} was withdrawn, and ${data.restoredRelease} is in force${noteOf(data.reason)}`,
   'config.suspected': (data) => `${scopeOf(data)}: release ${data.release} may be bad${noteOf(data.reason)}`,
+  'config.schedule_failed': (data) =>
+    `${scopeOf(data)}: the scheduled change ${data.id} by ${data.author} has failed${noteOf(data.reason)}`,
   'approval.requested': (data) =>
     `${scopeOf(data)}: change ${data.id} by ${data.author} awaits approval${noteOf(data.comment)}`,
   'approval.approved': decided('approved'),

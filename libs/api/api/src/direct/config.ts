@@ -14,6 +14,7 @@ import {
   judgingOf,
   mergeOptionsOf,
   trafficTargetValidators,
+  utcText,
   valueAt,
 } from '@corral/live-config/internal';
 import type { Registry } from '@corral/registry';
@@ -23,10 +24,16 @@ import { CONFIG, type ConfigApi, type ConfigOperations } from '../contract/confi
 import type { DocumentOperations } from '../contract/config/documents.js';
 import type { KeyOperations } from '../contract/config/keys.js';
 import type { NamespaceOperations } from '../contract/config/namespaces.js';
-import type { ChangeDto, CheckReleaseDto, ReleaseNoteDto } from '../contract/config/release-inputs.js';
+import type {
+  ChangeDto,
+  CheckReleaseDto,
+  ReleaseChangeDto,
+  ReleaseNoteDto,
+} from '../contract/config/release-inputs.js';
 import type { ReleaseOperations } from '../contract/config/releases.js';
 import type { SubscriberList } from '../contract/config/responses.js';
 import type { RolloutOperations } from '../contract/config/rollouts.js';
+import type { ScheduleOperations } from '../contract/config/schedule.js';
 import { applicationOf, DEFAULTS } from '../contract/config/scope.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
 import { type Actor, type DirectCall, DirectCalls, type DirectParts, type Implementation } from './calls.js';
@@ -52,6 +59,7 @@ export function configOperations(
   return {
     ...documents(store, recorded, mayRead),
     ...releases(store, recorded),
+    ...schedule(store, recorded),
     ...rollouts(store, recorded, mayRead),
     ...keys(store, recorded, mayRead),
     ...namespaces(store, recorded, mayRead),
@@ -142,14 +150,11 @@ const keys = (store: ConfigStore, recorded: Recorder, mayRead: ScopeFilter): Imp
 });
 
 const releases = (store: ConfigStore, recorded: Recorder): Implementation<ReleaseOperations> => ({
-  publish: async (
-    { edits, emergency, file, promotedFrom, revert, rollout, source, strategy, wait, ...request },
-    call,
-  ) => {
-    const { signal, ...note } = noteOf(request, call);
-    const staging = { ...judgingOf(request), emergency, rollout: rollout as RolloutSpec, strategy };
-    const origin = { ...mergeOptionsOf(request), edits, file, promotedFrom, revert, source };
-    const result = await store.publish({ ...contentOf(request), ...note, ...staging, ...origin }, { wait, signal });
+  publish: async ({ emergency, source, wait, ...request }, call) => {
+    const result = await store.publish(
+      { ...requestOf(request, call), emergency, source },
+      { wait, signal: call.signal },
+    );
     if (emergency === undefined || result.isUnchanged === true) return result;
     return recorded(scopeOf(request), call, `forced release ${result.release.release} in an emergency`, result);
   },
@@ -200,6 +205,18 @@ const releases = (store: ConfigStore, recorded: Recorder): Implementation<Releas
     return recorded(scope, call, `made an emergency rollback to release ${release}`, result);
   },
   remove: (request, call) => store.remove(scopeOf(request), { ...noteOf(request, call), force: request.force }),
+});
+
+const schedule = (store: ConfigStore, recorded: Recorder): Implementation<ScheduleOperations> => ({
+  schedule: async ({ atMs, ...request }, call) => {
+    const change = await store.schedule.add(requestOf(request, call), atMs, { signal: call.signal });
+    return recorded(scopeOf(request), call, `scheduled the change ${change.id} for ${utcText(atMs)}`, change);
+  },
+  scheduledChanges: async (scope, { signal }) => ({ changes: await store.schedule.list(scope, { signal }) }),
+  cancelScheduled: async ({ id, ...scope }, call) => {
+    const change = await store.schedule.cancel(scope, id, { ...onBehalfOf(call), by: call.actor.authorOf(undefined) });
+    return recorded(scope, call, `cancelled the scheduled change ${id}`, change);
+  },
 });
 
 async function listSubscribers(store: ConfigStore, scope: Scope, { signal }: DirectCall): Promise<SubscriberList> {
@@ -298,6 +315,16 @@ function changeOf({ profile, name, format, content, encrypted, delete: isDeleted
 function contentOf({ changes, force, schemas = {}, ...scope }: Scope & CheckReleaseDto): ReleaseRequest {
   const bound = Object.entries(schemas).map(([name, schema]) => [name, schema ?? undefined] as const);
   return { scope: scopeOf(scope), changes: changes.map(changeOf), force, schemas: Object.fromEntries(bound) };
+}
+
+function requestOf(
+  { edits, file, forMs, promotedFrom, revert, rollout, strategy, ...request }: ReleaseChangeDto & Scope,
+  call: DirectCall,
+): ReleaseRequest {
+  const { signal: _signal, ...note } = noteOf(request, call);
+  const staging = { ...judgingOf(request), rollout: rollout as RolloutSpec, strategy };
+  const origin = { ...mergeOptionsOf(request), edits, file, promotedFrom, revert };
+  return { ...contentOf(request), ...note, ...staging, ...origin, forMs };
 }
 
 function noteOf(

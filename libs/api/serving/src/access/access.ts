@@ -1,4 +1,5 @@
 import type { Subject } from '@corral/api/internal';
+import type { Login } from '@corral/live-config/internal';
 
 /** This file defines the roles, the grants that scope them, and the functions that decide whether a caller is authorized. */
 
@@ -44,6 +45,8 @@ export interface Caller {
   /** The name that is shown as the author of changes. Users of an OpenID provider may choose it themselves, so it grants nothing. */
   readonly displayName?: string | undefined;
   readonly grants: readonly Grant[];
+  /** Set for a user of an OpenID provider. */
+  readonly login?: Login | undefined;
 }
 
 /** The grant that permits everything, including access to znodes and sessions, which requires `*` in every scope. */

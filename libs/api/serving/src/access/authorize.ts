@@ -27,6 +27,7 @@ export function authorizeAllSections(caller: Caller, subject: Subject): void {
 export function rightsOf(caller: Caller): Rights {
   return {
     name: caller.name,
+    login: caller.login,
     mayRead: (scope) => hasRole(caller, 'viewer', theNamespace(scope)),
     mayReadSecrets: (scope) => hasRole(caller, 'reader', theNamespace(scope)),
     sectionsIn: (scope) => sectionsOf(caller, theNamespace(scope)),

@@ -1,9 +1,12 @@
+import type { Login } from '../records/scheduled-change.js';
 import type { Scope } from '../values/names.js';
 
 /** What a platform's caller may do beyond its operation. A store without rights is limited only by the ACLs of its connection. */
 export interface Rights {
   /** The name of the caller's token, for refusals. */
   readonly name: string;
+  /** Set for a user of an OpenID provider. */
+  readonly login?: Login | undefined;
   mayRead(scope: Scope): boolean;
   /** For the defaults of a namespace, this includes the shared values. */
   mayReadSecrets(scope: Scope): boolean;

@@ -74,6 +74,16 @@ export function controllerElectionPath(root: string): string {
   return `${root}/_controllers`;
 }
 
+/** The index of the changes that have a time. */
+export function schedulePath(root: string): string {
+  return `${root}/_schedule`;
+}
+
+/** The platforms stand for the release of those changes below this znode. */
+export function schedulerElectionPath(root: string): string {
+  return `${root}/_schedulers`;
+}
+
 /** The parent of the znodes that say which platform writes Spring's layout. */
 export function springWritersPath(root: string): string {
   return `${root}/_spring`;

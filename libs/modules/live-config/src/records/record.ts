@@ -114,11 +114,12 @@ export function describeRecord(record: ReleaseRecord): ReleaseInfo {
     encrypted,
   }));
   const schemas = Object.keys(record.schemas);
-  const { approvedBy, emergency, isGradual, promotedFrom, revertOf, source } = record;
+  const { approvedBy, emergency, isGradual, promotedFrom, revertOf, scheduled, source } = record;
   const origin = {
     ...(source && { source: { plan: source.plan, ...(source.commit && { commit: source.commit }) } }),
     ...(promotedFrom && { promotedFrom }),
     ...(approvedBy && { approvedBy }),
+    ...(scheduled && { scheduled }),
     ...(emergency && { emergency }),
     ...(revertOf && { revertOf }),
     ...(isGradual && { staged: isGradual }),

@@ -10,6 +10,7 @@ import type { RejectionReason, ReleaseNumbers } from './acknowledgement.js';
 import type { PlannedGroup } from './planned-group.js';
 import type { ProcessFinder } from './registered-process.js';
 import type { JudgingOptions, ReleaseWatch } from './release-watch.js';
+import type { ScheduledChange } from './scheduled-change.js';
 import type { RolloutSpec } from './rollout-spec.js';
 import type { RolloutOutcome, RolloutState } from './rollout-state.js';
 
@@ -94,6 +95,8 @@ export interface ReleaseRequest extends JudgingOptions, MergeOptions {
   readonly isVerbatim?: boolean | undefined;
   /** The reason for releasing at once, without the approval or the strategy that the namespace requires. It aborts a running rollout. */
   readonly emergency?: string | undefined;
+  /** After this time, a platform gives the keys their earlier values, unless someone has changed them since. By default, they stay. */
+  readonly forMs?: number | undefined;
 }
 
 /** Marks a release that was applied from a folder. */
@@ -200,6 +203,8 @@ export interface ReleaseResult {
   readonly groups?: readonly PlannedGroup[] | undefined;
   /** The keys that differ from the file, and stay as they are because the file has not changed them. */
   readonly kept?: readonly DocumentKeyName[] | undefined;
+  /** With `forMs`: the revert that ends the change. */
+  readonly end?: ScheduledChange | undefined;
   /** Warnings about parts of the release that are probably a mistake. The field is absent if there are none. */
   readonly warnings?: readonly string[] | undefined;
 }
@@ -260,6 +265,8 @@ export interface ReleaseOrigin {
   readonly promotedFrom?: string | undefined;
   /** The identity that approved the release, in a namespace that requires approval. */
   readonly approvedBy?: string | undefined;
+  /** The id of the scheduled change that the release carries out. */
+  readonly scheduled?: string | undefined;
   /** Set for an emergency release or rollback, to which the policy of the namespace does not apply. */
   readonly emergency?: true | undefined;
 }

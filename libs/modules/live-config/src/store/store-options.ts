@@ -64,6 +64,7 @@ export const RELEASE_REQUEST: OptionNames<ReleaseRequest> = {
   isVerbatim: true,
   force: true,
   emergency: true,
+  forMs: true,
 };
 
 export const ROLLBACK_OPTIONS: OptionNames<RollbackOptions> = {

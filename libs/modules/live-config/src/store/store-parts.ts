@@ -7,11 +7,14 @@ import { ProposalStore } from './policy/proposal-store.js';
 import type { PublisherInputs } from './publishing/publisher.js';
 import { ReleaseCheck, type ReleaseCheckInputs } from './publishing/release-check.js';
 import { ReleaseWriter } from './publishing/release-writer.js';
+import { TimedProposals } from './schedule/timed-proposals.js';
 import { checkStoreOptions } from './store-options.js';
 import { Preflight } from './subscribers/preflight.js';
 import { Subscribers } from './subscribers/subscribers.js';
 
-export type StoreParts = PublisherInputs & ReleaseCheckInputs & Required<Pick<ConfigStoreOptions, 'clock'>>;
+export type StoreParts = PublisherInputs &
+  ReleaseCheckInputs &
+  Required<Pick<ConfigStoreOptions, 'clock'>> & { readonly timed: TimedProposals };
 
 /** Checks the options of a store, and builds what every release goes through. */
 export function storePartsOf(client: ConfigClient, options: ConfigStoreOptions): StoreParts {
@@ -19,6 +22,7 @@ export function storePartsOf(client: ConfigClient, options: ConfigStoreOptions):
   const { clock, keys } = settings;
   const reader = new ScopeReader(client, root);
   const subscribers = new Subscribers(client, reader, clock, keys);
+  const proposals = new ProposalStore(client, reader, keys);
   return {
     ...settings,
     client,
@@ -28,7 +32,8 @@ export function storePartsOf(client: ConfigClient, options: ConfigStoreOptions):
     check: new ReleaseCheck({ ...settings, client, reader }),
     collector: new Collector(client, reader, clock, releasesRetained),
     policies: new PolicyStore(client, reader.root),
-    proposals: new ProposalStore(client, reader, keys),
+    proposals,
+    timed: new TimedProposals(client, reader.root, proposals, keys),
     preflight: new Preflight(client, reader, clock, subscribers),
   };
 }

@@ -15,6 +15,7 @@ import {
   sharedOption,
 } from '../document-options.js';
 import { dryRunOption, releaseChange } from '../release-change.js';
+import { timed } from '../schedule.js';
 import { withStore } from '../with-store.js';
 import { cellOf, readKeys } from './comparison.js';
 
@@ -105,7 +106,7 @@ function rowOf(key: EffectiveKey, declared: ListedDeclaredKey | undefined): stri
 }
 
 export function defineUnset(parent: Command): void {
-  releasing(ofScope(parent, 'unset', 'remove keys from their documents'))
+  releasing(timed(ofScope(parent, 'unset', 'remove keys from their documents')))
     .description(
       'Remove keys or sections, and publish the result. All other lines are kept. An inherited value then applies again.',
     )

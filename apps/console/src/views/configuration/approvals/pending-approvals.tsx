@@ -8,8 +8,10 @@ import { useAnswer } from '../../../common/api/use-answer.js';
 import { Ago, useNowMs } from '../../../common/ui/ago.js';
 import { openForm } from '../../../common/ui/form.js';
 import { ProblemNotice } from '../../../common/ui/problem-notice.js';
+import { describeDuration } from '../../../common/ui/time.js';
 import { KeyDiffs } from '../history/release-diff.js';
 import { PlanSummary } from '../publish/release-plan.js';
+import { describeZonedTime } from '../publish/time-input.js';
 import { DEFAULTS, idOf, nameOf } from '../scope.js';
 
 const REFRESH_MS = 5_000;
@@ -30,8 +32,10 @@ export function PendingApprovals({
   });
   const nowMs = useNowMs();
   const shown = (data?.approvals ?? []).filter(
-    ({ decision, scope, status }) =>
+    ({ atMs, decision, forMs, scope, status }) =>
       (status === 'rejected' ? nowMs - decision!.atMs < REJECTED_SHOWN_MS : status !== 'approved') &&
+      // The list of scheduled changes reports the end of a proposal that has a time.
+      !(status === 'outdated' && (atMs ?? forMs) !== undefined) &&
       (application === undefined || application === (scope.application ?? DEFAULTS)),
   );
   if (shown.length === 0) return null;
@@ -60,6 +64,8 @@ export function PendingApprovals({
     </Alert>
   );
 }
+
+const isTimed = ({ atMs, forMs }: Approval): boolean => (atMs ?? forMs) !== undefined;
 
 function summaryOf({ kind, comment, changes, schemas }: Approval): string {
   if (kind === 'removal') return 'delete the application';
@@ -97,9 +103,11 @@ function Review({ approval, onDone }: { readonly approval: Approval; readonly on
       done: (_, decision) =>
         decision === 'reject'
           ? 'Rejected the proposal'
-          : read.data?.stages
-            ? 'Approved; its rollout has begun'
-            : 'Approved and released',
+          : isTimed(approval)
+            ? 'Approved and scheduled'
+            : read.data?.stages
+              ? 'Approved; its rollout has begun'
+              : 'Approved and released',
       onDone,
       showsProblem: true,
     },
@@ -139,7 +147,7 @@ function Review({ approval, onDone }: { readonly approval: Approval; readonly on
             loading={isRunning}
             onClick={() => run('approve')}
           >
-            Approve and release
+            {approval.atMs === undefined ? 'Approve and release' : 'Approve'}
           </Button>
         </Group>
       )}
@@ -148,7 +156,7 @@ function Review({ approval, onDone }: { readonly approval: Approval; readonly on
 }
 
 function Heading({ approval }: { readonly approval: Approval }): React.JSX.Element {
-  const { author, base, comment, kind, promotedFrom, status } = approval;
+  const { atMs, author, base, comment, forMs, kind, promotedFrom, status } = approval;
   return (
     <>
       {' '}
@@ -157,6 +165,8 @@ function Heading({ approval }: { readonly approval: Approval }): React.JSX.Eleme
         {promotedFrom && `, promoted from ${promotedFrom}`}
         {comment !== '' && `: ${comment}`}
       </Text>
+      {atMs !== undefined && <Text size="sm">It is due at {describeZonedTime(atMs)}.</Text>}
+      {forMs !== undefined && <Text size="sm">It is reverted after {describeDuration(forMs)}.</Text>}
       {status === 'outdated' && (
         <Alert color="yellow">A later release conflicts with this proposal. Reject it, and make a new one.</Alert>
       )}

@@ -1,5 +1,6 @@
 import { asProblem } from '../../../common/api/problem.js';
-import type { ReleaseResult } from '../../../common/api/types.js';
+import type { ReleaseResult, ScheduledChange } from '../../../common/api/types.js';
+import { describeZonedTime } from '../publish/time-input.js';
 
 /** What the answer says about the release that was made. */
 export type Outcome = 'proposed' | ReleaseResult;
@@ -14,11 +15,16 @@ export async function releaseOrPropose<T = ReleaseResult>(write: Promise<T>): Pr
   }
 }
 
-export function describeOutcome(outcome: Outcome): string {
+export function describeOutcome(outcome: Outcome | ScheduledChange): string {
   if (outcome === 'proposed') return 'Proposed. Another person must approve it';
-  const { release, strategySkipped, warnings = [] } = outcome;
-  if (outcome.isUnchanged === true) return `Nothing has changed, so release ${release.release} stays`;
-  const published = `${release.staged === true ? 'Rolling out' : 'Published'} release ${release.release}`;
+  if (!('release' in outcome)) {
+    const approval = outcome.status === 'pending' ? '. Another person must approve it before then' : '';
+    return `Scheduled for ${describeZonedTime(outcome.atMs!)}${approval}`;
+  }
+  const { end, release, strategySkipped, warnings = [] } = outcome;
+  const ending = end === undefined ? '' : `, until ${describeZonedTime(end.atMs!)}`;
+  if (outcome.isUnchanged === true) return `Nothing has changed, so release ${release.release} stays${ending}`;
+  const published = `${release.staged === true ? 'Rolling out' : 'Published'} release ${release.release}${ending}`;
   const how = strategySkipped === undefined ? published : `${published} without its strategy: ${strategySkipped}`;
   return [how, ...warnings].join('. Warning: ');
 }

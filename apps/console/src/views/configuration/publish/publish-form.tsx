@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { useIdentity, useMay } from '../../../common/access/identity.js';
 import { type BodyOf, call } from '../../../common/api/call.js';
 import { asProblem, Problem } from '../../../common/api/problem.js';
-import type { KeyEdit, ReleaseChoices, ReleasePlan } from '../../../common/api/types.js';
+import type { KeyEdit, ReleaseChoices, ReleasePlan, ScheduledChange } from '../../../common/api/types.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer, usePosted } from '../../../common/api/use-answer.js';
 import { DiffView } from '../../../common/editor/lazy.js';
@@ -14,6 +14,7 @@ import { MASK } from '../leaves.js';
 import { APPLICATION, idOf, nameOf, type Scope, subjectOf } from '../scope.js';
 import { PlanSummary } from './release-plan.js';
 import { stagesOf } from './stages.js';
+import { AT_ONCE, dueTimeOf, TimeInput } from './time-input.js';
 import { ValueChanges } from './value-changes.js';
 
 interface PublishFormProps {
@@ -69,6 +70,9 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
   const [allowRefusals, setAllowRefusals] = useState(false);
   const [allowSlower, setAllowSlower] = useState(false);
   const [isInsisting, setInsisting] = useState(false);
+  const [chosenTime, setTime] = useState(AT_ONCE);
+  const time = isEmergency ? { ...chosenTime, isLater: false } : chosenTime;
+  const atMs = dueTimeOf(time);
   const choices = useAnswer(`${APPLICATION}/release-choices`, { path: scope });
   const mayForce = useMay()(
     choices.data?.emergencyRole === 'writer' ? 'editor' : 'admin',
@@ -83,7 +87,17 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
   const expectedRelease = documents.length === 0 ? plan?.base : release;
   const note = isEmergency ? { emergency: comment } : { comment, allowRefusals, allowSlower };
   // The form cannot be sent before its change has a plan.
-  const body = { ...change!, ...note, promotedFrom };
+  const body = { ...change!, ...note, promotedFrom, forMs: time.forMs };
+  const schedule = (): Promise<ScheduledChange> =>
+    call('post', `${APPLICATION}/scheduled-changes`, {
+      path: scope,
+      body: {
+        ...body,
+        atMs: atMs!,
+        expectedRelease: documents.length === 0 ? undefined : release,
+        author: savedAuthor(),
+      },
+    });
   const publish = (): Promise<Outcome> =>
     publishAsPlanned(
       scope,
@@ -93,19 +107,29 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
       planned.reload();
       throw error;
     });
-  const { isRunning, problem, run } = useAction(publish, { done: describeOutcome, onDone, showsProblem: true });
+  const submit = (): Promise<Outcome | ScheduledChange> => (time.isLater ? schedule() : publish());
+  const { isRunning, problem, run } = useAction(submit, { done: describeOutcome, onDone, showsProblem: true });
   const showsTexts = mayShowTexts(documents, plan, planned.problem !== undefined);
-  const isValid = plan !== undefined && (isEmergency ? comment.trim() !== '' : plan.rollingOut === undefined);
+  const mayGoNow = isEmergency ? comment.trim() !== '' : plan?.rollingOut === undefined;
+  const isValid = plan !== undefined && (time.isLater ? atMs !== undefined : mayGoNow);
+  const timeInput = <TimeInput time={time} mayBeLater={!isEmergency} onChange={setTime} />;
   // This is also how a release looks whose answer was lost.
-  if (plan?.documents.length === 0 && plan.rollingOut === undefined && !isRunning)
+  if (
+    plan?.documents.length === 0 &&
+    plan.rollingOut === undefined &&
+    !isRunning &&
+    !time.isLater &&
+    time.forMs === undefined
+  )
     return (
       <Form submit="Done" onSubmit={onDone}>
-        <Text size="sm">Release {plan.base} already has these values, so there is nothing to publish.</Text>
+        <Text size="sm">Release {plan.base} already has these values, so there is nothing to publish now.</Text>
+        {timeInput}
       </Form>
     );
   return (
     <Form
-      submit={plan?.requiresApproval ? 'Request approval' : 'Publish'}
+      submit={plan?.requiresApproval ? 'Request approval' : time.isLater ? 'Schedule' : 'Publish'}
       onSubmit={() => run(undefined)}
       isRunning={isRunning}
       isValid={isValid}
@@ -119,6 +143,7 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
       {(edits.length > 0 || !showsTexts) &&
         (plan ? <ValueChanges documents={plan.documents} /> : planned.isLoading && <Skeleton h={88} />)}
       <NoteInputs comment={comment} isRequired={isEmergency} onChange={setComment} />
+      {timeInput}
       {!isEmergency && choices.data && <PaceInput pace={pace} choices={choices.data} onChange={setPace} />}
       {plan && <PlanSummary plan={plan} isEmergency={isEmergency} />}
       {plan?.stages && <Option label={MORE_REFUSALS} isOn={allowRefusals} set={setAllowRefusals} />}

@@ -1,6 +1,6 @@
-import { namesBelow } from '@corral/api/internal';
+import { DEFAULTS, namesBelow } from '@corral/api/internal';
 import { Failover } from '@corral/failover';
-import { ConfigStore } from '@corral/live-config';
+import { ConfigStore, type ScheduledChange } from '@corral/live-config';
 import { watchInWords } from '@corral/live-config/internal';
 import { COLLISION_REMEDIES, listJobs } from '@corral/recipes/internal';
 import { type NameCollision, readNameCollisions } from '@corral/serving';
@@ -37,13 +37,14 @@ export class Problems {
     SHARED_MS,
     () => this.ensemble.clock.nowMs(),
     async (): Promise<readonly ProblemView[]> => {
-      const [scopes, failoverGroups, shardGroups, collisions, conditions, jobs] = await Promise.all([
+      const [scopes, failoverGroups, shardGroups, collisions, conditions, jobs, scheduled] = await Promise.all([
         this.scopes.all(),
         this.failover.groups({ signal: this.ensemble.deadline() }),
         namesBelow(this.ensemble.client, '/sharding', this.ensemble.deadline()),
         readNameCollisions(this.ensemble.client, this.ensemble.deadline()),
         this.fleet.conditions(),
         listJobs(this.ensemble.client, this.ensemble.clock.wallClockMs(), { signal: this.ensemble.deadline() }),
+        this.store.schedule.problems({ signal: this.ensemble.deadline() }),
       ]);
       const ofServices = conditions.flatMap(({ service: name, state, text }): ProblemView[] =>
         state === 'idle' ? [] : [{ kind: 'service', name, text, isCritical: state === 'unserved' }],
@@ -64,6 +65,7 @@ export class Problems {
       return [
         ...found.flat(2),
         ...ofSuspects,
+        ...scheduled.map(problemOfScheduled),
         ...ofServices,
         ...ofJobs,
         ...collisions.flatMap(problemsOfServices),
@@ -110,6 +112,12 @@ export class Problems {
       ? undefined
       : critical(length === 1 ? '1 shard is not served' : `${length} shards are not served`);
   }
+}
+
+function problemOfScheduled({ id, outcome, reverts, scope }: ScheduledChange): ProblemView {
+  const what = reverts === undefined ? `the scheduled change ${id}` : `the revert ${id} of release ${reverts.at(-1)}`;
+  const text = outcome === undefined ? `${what} is overdue` : `${what} has failed: ${outcome.reason}`;
+  return { kind: 'application', name: `${scope.namespace}/${scope.application ?? DEFAULTS}`, text, isCritical: false };
 }
 
 /** Reports a collision once for each service, because a team sees only the problems of its own services. */

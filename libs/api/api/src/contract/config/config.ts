@@ -6,11 +6,18 @@ import { KEY_OPERATIONS, type KeyOperations } from './keys.js';
 import { NAMESPACE_OPERATIONS, type NamespaceOperations } from './namespaces.js';
 import { RELEASE_OPERATIONS, type ReleaseOperations } from './releases.js';
 import { ROLLOUT_OPERATIONS, type RolloutOperations } from './rollouts.js';
+import { SCHEDULE_OPERATIONS, type ScheduleOperations } from './schedule.js';
 import { APPLICATION, RELEASE, type Scope } from './scope.js';
 import type { ConfigSubscribeOptions, ConfigSubscriptionHandle } from './subscription.js';
 
 export interface ConfigOperations
-  extends DocumentOperations, KeyOperations, NamespaceOperations, ReleaseOperations, RolloutOperations {}
+  extends
+    DocumentOperations,
+    KeyOperations,
+    NamespaceOperations,
+    ReleaseOperations,
+    RolloutOperations,
+    ScheduleOperations {}
 
 export interface ConfigApi extends ConfigOperations {
   /** Returns the configuration that instances outside of a rollout see. Secrets are not decrypted. */
@@ -29,5 +36,6 @@ export const CONFIG: Feature<ConfigOperations> = {
     ...NAMESPACE_OPERATIONS,
     ...RELEASE_OPERATIONS,
     ...ROLLOUT_OPERATIONS,
+    ...SCHEDULE_OPERATIONS,
   },
 };

@@ -1,5 +1,5 @@
 import type { SourceFormat } from '@corral/live-config';
-import { limits, SOURCE_FORMATS, WATCH_MS_MAX, WATCH_MS_MIN } from '@corral/live-config/internal';
+import { AHEAD_MS_MAX, limits, SOURCE_FORMATS, WATCH_MS_MAX, WATCH_MS_MIN } from '@corral/live-config/internal';
 import { pathFault } from '@corral/model';
 import { FastPath } from '../input/fast-path.js';
 import {
@@ -221,9 +221,8 @@ export class SourceDto {
   readonly name?: string;
 }
 
-/** A request to publish a release. Either all of its changes are applied, or none. */
-@FastPath()
-export class PublishDto extends ReleaseNoteDto {
+/** What a release changes, and how it is rolled out. */
+export class ReleaseChangeDto extends ReleaseNoteDto {
   @PartsField(() => ChangeDto, {
     description: 'What changes; may be empty only with edits, schemas, a source or revert',
     max: limits.changesMax,
@@ -278,6 +277,27 @@ export class PublishDto extends ReleaseNoteDto {
   @IntegerField(WATCH)
   readonly watchMs?: number;
 
+  @PartField(() => RolloutDto, ROLLOUT)
+  readonly rollout?: RolloutDto;
+
+  @IntegerField({
+    description: 'Gives the keys their earlier values after this time, unless someone has changed them since',
+    optional: true,
+    min: 1000,
+    max: AHEAD_MS_MAX,
+  })
+  readonly forMs?: number;
+}
+
+/** A request to store a change, which is released when it is due. */
+export class ScheduleDto extends ReleaseChangeDto {
+  @IntegerField({ description: 'When it is due, as Unix time in milliseconds', min: 0, max: Number.MAX_SAFE_INTEGER })
+  readonly atMs!: number;
+}
+
+/** A request to publish a release. Either all of its changes are applied, or none. */
+@FastPath()
+export class PublishDto extends ReleaseChangeDto {
   @PartField(() => SourceDto, {
     description: 'Says that the changes come from a folder, which is remembered as a file is',
     optional: true,
@@ -295,9 +315,6 @@ export class PublishDto extends ReleaseNoteDto {
 
   @PartField(() => WaitDto, { description: 'Waits until subscribers have applied it', optional: true })
   readonly wait?: WaitDto;
-
-  @PartField(() => RolloutDto, ROLLOUT)
-  readonly rollout?: RolloutDto;
 }
 
 export class PlannedRollbackDto {

@@ -6,6 +6,7 @@ import type {
   EndedSubscriber,
   ReleaseInfo,
   ReleasePlan,
+  ScheduledChange,
   ScopeStatus,
   SubscriberInfo,
 } from '@corral/live-config';
@@ -218,4 +219,9 @@ export interface NamespaceContents {
   readonly scopes: readonly ScopeContents[];
   /** The value of `after` for the next page, if there is one. */
   readonly next?: string | undefined;
+}
+
+/** The changes of a scope that have a time. */
+export interface ScheduledChangeList {
+  readonly changes: readonly ScheduledChange[];
 }

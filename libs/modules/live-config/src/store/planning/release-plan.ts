@@ -1,5 +1,5 @@
 import { type Draft, inlineOf } from '../../plan/draft.js';
-import { isBlindIn } from '../../plan/rights.js';
+import { isBlindIn, type Rights } from '../../plan/rights.js';
 import type { PlanOptions, ReleasePlan, ReleasePlanRequest } from '../../plan/types.js';
 import { maskedDiffs } from '../../records/offload.js';
 import type { Fleet } from '../../rollout/groups.js';
@@ -65,8 +65,7 @@ export async function planRelease(
     ...(keptSecrets && { keptSecrets }),
     ...(kept.length > 0 && { kept }),
     ...(news.length > 0 && { news }),
-    // Without keys, the diff compares ciphertexts, so it cannot confirm a guess.
-    documents: await diffOf(planned, isBlindIn(scope, maker.rights) ? { ...context, keys: undefined } : context),
+    documents: await diffOfPlanned(planned, context, maker.rights),
     ...(applications && { applications }),
     instances: reached.flatMap((one) => (isAffected(one.profiles) ? one.instanceId : [])),
     ...staging,
@@ -76,10 +75,14 @@ export async function planRelease(
   };
 }
 
-async function diffOf(
+/** Returns the differences that a planned release makes, with secrets masked. */
+export async function diffOfPlanned(
   { base, draft, record: { changes } }: PlannedRelease,
-  context: ReadContext,
+  reading: ReadContext,
+  rights: Rights | undefined,
 ): Promise<DocumentDiff[]> {
+  // Without keys, the diff compares ciphertexts, so it cannot confirm a guess.
+  const context = isBlindIn(reading.scope, rights) ? { ...reading, keys: undefined } : reading;
   const changed = new Set(changes.map(documentId));
   const read = ({ documents }: Pick<Draft, 'documents'>): Promise<EncryptableDocument[]> =>
     readIntact(

@@ -1,14 +1,15 @@
-import type { CallOptions } from '@corral/client';
+import type { CallOptions, MultiOperation } from '@corral/client';
 import type { HostClock } from '@corral/timing';
 import { type Draft, type DraftBuilder, inlineOf } from '../../plan/draft.js';
 import { plan } from '../../plan/plan.js';
 import type { StagingPlan } from '../../plan/types.js';
 import { diffInBackground } from '../../records/offload.js';
 import { EMPTY_RECORD, type ReleaseRecord } from '../../records/record.js';
+import { isWaiting } from '../../records/scheduled-change.js';
 import { budgetOf } from '../../values/background/run-in-background.js';
 import type { DocumentDiff } from '../../values/diff/documents.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
-import { ConflictError, ForbiddenError, LiveConfigError } from '../../values/errors.js';
+import { ConflictError, ForbiddenError, LiveConfigError, NotFoundError } from '../../values/errors.js';
 import { checkName, checkText, documentId } from '../../values/names.js';
 import { type ConfigClient, withSignal } from '../../znodes/client-port.js';
 import { readDocuments } from '../../znodes/read-documents.js';
@@ -17,6 +18,7 @@ import { readState } from '../planning/stored-scope.js';
 import type { Publisher } from '../publishing/publisher.js';
 import { isRace } from '../publishing/release-writer.js';
 import type { Remover } from '../publishing/remover.js';
+import { ended, isTimed, type TimedProposal, type TimedProposals } from '../schedule/timed-proposals.js';
 import { identitiesOf } from './identity.js';
 import type { Approval, Decision, Proposal, ProposalStore, ProposedChange } from './proposal-store.js';
 
@@ -37,6 +39,7 @@ export interface ApprovalsInputs {
   readonly keys: KeyRing | undefined;
   readonly clock: HostClock;
   readonly proposals: ProposalStore;
+  readonly timed: TimedProposals;
   readonly publisher: Publisher;
   readonly remover: Remover;
 }
@@ -58,7 +61,8 @@ export class Approvals {
 
   /** Lists the pending and the recently decided approvals, newest first. */
   async list(namespace: string, { signal }: Call = {}): Promise<Approval[]> {
-    return (await this.#in.proposals.list(checkName('namespace', namespace), signal)).map(({ approval }) => approval);
+    const all = await this.#in.proposals.list(checkName('namespace', namespace), signal);
+    return all.filter(needsApproval).map(({ approval }) => approval);
   }
 
   /** Lists the pending approvals of all namespaces that `isWanted` accepts, newest first. */
@@ -76,6 +80,9 @@ export class Approvals {
     const proposal = await this.#find(namespace, id, signal);
     const { approval, identities } = proposal;
     if (approval.decision !== undefined) return { ...approval, documents: [], schemaDiffs: [] };
+    const isOwn = (await identitiesOf(this.#in.client, call)).some((identity) => identities.includes(identity));
+    if (isTimed(proposal))
+      return { ...approval, documents: proposal.timing.documents, schemaDiffs: [], ...(isOwn && { isOwn }) };
     const { base, scope } = approval;
     const change = await proposals.changeOf(approval, signal);
     const { draft } = change;
@@ -94,7 +101,6 @@ export class Approvals {
     );
     const documents = await diffInBackground(scope, before!.documents, after!.documents);
     const schemaDiffs = await diffInBackground(scope, before!.schemas, after!.schemas);
-    const isOwn = (await identitiesOf(this.#in.client, call)).some((identity) => identities.includes(identity));
     return {
       ...approval,
       documents,
@@ -137,7 +143,7 @@ export class Approvals {
   }
 
   /**
-   * Releases the change, after validating it again. A required strategy still applies.
+   * Releases the change, after validating it again. A required strategy still applies. A change with a time is scheduled instead.
    * @throws ForbiddenError for the proposer, and for a caller that is not authenticated
    * @throws ConflictError if it is outdated or decided; and as `ConfigStore.publish`
    */
@@ -148,6 +154,13 @@ export class Approvals {
     const { identities, decision } = await this.#decider(call);
     if (identities.some((identity) => proposal.identities.includes(identity))) {
       throw new ForbiddenError(`${decision.by} has proposed ${id}; another identity must approve it`);
+    }
+    if (isTimed(proposal)) {
+      const atMs = proposal.timing.atMs ?? decision.atMs;
+      const timing = { ...proposal.timing, status: 'scheduled', atMs } as const;
+      const scheduled = { ...decided(proposal, 'approved', decision), timing };
+      if (!(await this.#in.timed.update(proposal, scheduled, signal))) throw new ConflictError(timing.checkedRelease);
+      return { ...scheduled.approval, atMs };
     }
     const { author, base: expectedRelease, changes, comment, promotedFrom, scope } = proposal.approval;
     const { draft, force, ...how } = await proposals.changeOf(proposal.approval, signal);
@@ -183,15 +196,25 @@ export class Approvals {
     if (proposal.approval.decision !== undefined) throw notPending(proposal.approval);
     const rejected = decided(proposal, 'rejected', { ...(await this.#decider(call)).decision, reason });
     try {
-      await client.multi(proposals.deciding(rejected), withSignal(call.signal));
+      const writes = isTimed(proposal) ? this.#cancelling(proposal, rejected) : proposals.deciding(rejected);
+      await client.multi(writes, withSignal(call.signal));
       return rejected.approval;
     } catch (error) {
       throw isRace(error) ? notPending((await this.#find(namespace, id, call.signal)).approval) : error;
     }
   }
 
-  #find(namespace: string, id: string, signal: AbortSignal | undefined): Promise<Proposal> {
-    return this.#in.proposals.get(checkName('namespace', namespace), checkName('id', id), signal);
+  #cancelling(proposal: TimedProposal, { approval }: Proposal): MultiOperation[] {
+    const { atMs, by, reason } = approval.decision!;
+    const rejected = { ...proposal, approval };
+    const after = isWaiting(proposal.timing) ? ended(rejected, 'cancelled', { atMs, by, reason }) : rejected;
+    return this.#in.timed.updating(proposal, after);
+  }
+
+  async #find(namespace: string, id: string, signal: AbortSignal | undefined): Promise<Proposal> {
+    const proposal = await this.#in.proposals.get(checkName('namespace', namespace), checkName('id', id), signal);
+    if (!needsApproval(proposal)) throw new NotFoundError(`approval ${id} in namespace ${namespace}`);
+    return proposal;
   }
 
   async #pending(namespace: string, id: string, signal: AbortSignal | undefined): Promise<Proposal> {
@@ -206,6 +229,8 @@ export class Approvals {
     return { identities, decision: { by: identities.join(' '), atMs: this.#in.clock.wallClockMs() } };
   }
 }
+
+const needsApproval = ({ timing }: Proposal): boolean => timing === undefined || timing.needsApproval === true;
 
 const decided = (proposal: Proposal, status: 'approved' | 'rejected', decision: Decision): Proposal => ({
   ...proposal,

@@ -10,6 +10,7 @@ import { rewriteSecrets, tokensInBackground } from '../../records/offload.js';
 import type { DocumentEntry, ReleaseRecord } from '../../records/record.js';
 import { judgingOf } from '../../records/release-watch.js';
 import { decodeStages } from '../../records/rollout-spec.js';
+import { isWaiting, type Timing } from '../../records/scheduled-change.js';
 import type { DocumentChangeInfo, DocumentKeyName, ReleaseSource } from '../../records/types.js';
 import { BoundedCache } from '../../values/background/bounded-cache.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
@@ -38,7 +39,7 @@ import { areUntouched, proposedKeys } from './proposed-keys.js';
 
 /** Of one namespace. At this number, the older half of those that are no longer pending is deleted. */
 const PROPOSALS_MAX = 1000;
-const ID_LENGTH = 20;
+export const ID_LENGTH = 20;
 
 export interface Decision {
   /** The authenticated identity, such as `token:bob`. */
@@ -70,6 +71,10 @@ export interface Approval {
   readonly promotedFrom?: string | undefined;
   /** What the release would warn of. The field is absent if there is nothing. */
   readonly warnings?: readonly string[];
+  /** The time for which the change is scheduled. By default, it is released when it is approved. */
+  readonly atMs?: number | undefined;
+  /** For how long the change lasts. By default, it stays. */
+  readonly forMs?: number | undefined;
   readonly decision?: Decision;
 }
 
@@ -87,6 +92,8 @@ export interface Proposal {
   readonly identities: readonly string[];
   /** The keys that it changes. Without them, any release outdates it. */
   readonly keys?: readonly DocumentKeyName[] | undefined;
+  /** Set for a change with a time. `schedule/timed-proposals.ts` writes such proposals. */
+  readonly timing?: Timing | undefined;
   readonly version: number;
 }
 
@@ -132,14 +139,14 @@ export class ProposalStore {
     }
     const pending = await this.#findPending(summary, change, identities, signal);
     if (pending !== undefined) throw new ApprovalRequiredError(pending, describeScope(scope), warnings);
-    await this.#makeRoom(scope.namespace, signal);
+    await this.makeRoom(scope.namespace, signal);
     const context = { scope, keys: this.#keys, reader: this.#reader, signal };
     const keys = mergeableOn && change.draft && (await proposedKeys(mergeableOn, change.draft, context));
     let digest = sha256(Buffer.concat([Buffer.from(JSON.stringify([scope, base, identities])), data]));
     // The same change may be proposed again after a decision, under the next id.
     for (; ; digest = sha256(Buffer.from(digest))) {
       const id = digest.slice(0, ID_LENGTH);
-      const path = this.#path(scope.namespace, id);
+      const path = this.pathOf(scope.namespace, id);
       const record = Buffer.from(encodeRecord({ approval: { ...summary, id, status: 'pending' }, identities, keys }));
       try {
         await this.#client.multi([ops.create(path, record), ops.create(`${path}/change`, data)], {
@@ -161,23 +168,28 @@ export class ProposalStore {
 
   /** Newest first. Damaged ones are left out. */
   async list(namespace: string, signal?: AbortSignal): Promise<Proposal[]> {
-    await this.#client.sync(this.#path(namespace), withSignal(signal));
-    const ids = await childrenOf(this.#client, this.#path(namespace), signal);
-    const all = await Promise.all(ids.map((id) => this.#read(this.#path(namespace, id), signal)));
+    await this.#client.sync(this.pathOf(namespace), withSignal(signal));
+    const ids = await childrenOf(this.#client, this.pathOf(namespace), signal);
+    const all = await Promise.all(ids.map((id) => this.#read(this.pathOf(namespace, id), signal)));
     return all.filter((one) => one !== undefined).sort((a, b) => b.approval.createdAtMs - a.approval.createdAtMs);
   }
 
   /** @throws NotFoundError */
   async get(namespace: string, id: string, signal?: AbortSignal): Promise<Proposal> {
-    await this.#client.sync(this.#path(namespace), withSignal(signal));
-    const proposal = await this.#read(this.#path(namespace, id), signal);
+    await this.#client.sync(this.pathOf(namespace), withSignal(signal));
+    const proposal = await this.#read(this.pathOf(namespace, id), signal);
     if (proposal === undefined) throw new NotFoundError(`approval ${id} in namespace ${namespace}`);
     return proposal;
   }
 
+  /** Works like `get`, but returns `undefined` for a missing proposal, and does not wait for the member to catch up. */
+  read(namespace: string, id: string, signal?: AbortSignal): Promise<Proposal | undefined> {
+    return this.#read(this.pathOf(namespace, id), signal);
+  }
+
   /** @throws IntegrityError */
   async changeOf({ id, scope }: Approval, signal?: AbortSignal): Promise<ProposedChange> {
-    const path = `${this.#path(scope.namespace, id)}/change`;
+    const path = `${this.pathOf(scope.namespace, id)}/change`;
     const text = (await this.#client.getOrUndefined(path, withSignal(signal)))?.data.toString();
     const stored = decodeRecord<StoredChange>(text ?? '');
     if (stored === undefined) throw new IntegrityError(path, 'is missing or damaged; propose the change again');
@@ -192,7 +204,7 @@ export class ProposalStore {
 
   /** The writes of a decision. They fail if the proposal has been decided meanwhile, and with them the release in the same multi. */
   deciding({ approval, identities, version }: Proposal): MultiOperation[] {
-    const path = this.#path(approval.scope.namespace, approval.id);
+    const path = this.pathOf(approval.scope.namespace, approval.id);
     const data = Buffer.from(encodeRecord({ approval, identities }));
     return [ops.set(path, data, version), ops.delete(`${path}/change`, 0)];
   }
@@ -207,6 +219,7 @@ export class ProposalStore {
     const found: Proposal[] = [];
     for (const proposal of (await this.list(namespace, signal).catch(unlessDenied)) ?? []) {
       const { approval } = proposal;
+      if (proposal.timing !== undefined) continue;
       if (approval.status !== 'pending' || approval.scope.application !== (scope ?? approval.scope).application)
         continue;
       // It may have been decided since the list was read.
@@ -221,7 +234,7 @@ export class ProposalStore {
     for (const { approval, identities, version } of await this.pendingFrom(source, scope.namespace, signal, scope)) {
       if (approval.id === wanted) continue;
       const data = Buffer.from(encodeRecord({ approval: { ...approval, status: 'outdated' }, identities }));
-      const write = ops.set(this.#path(scope.namespace, approval.id), data, version);
+      const write = ops.set(this.pathOf(scope.namespace, approval.id), data, version);
       await this.#client.multi([write], withSignal(signal)).catch(unlessRace);
     }
   }
@@ -236,8 +249,8 @@ export class ProposalStore {
     const effectOf = async ({ draft, force, rollout, strategy, ...more }: ProposedChange): Promise<string> =>
       JSON.stringify([draft && (await meaningOf(draft, scope, this.#keys)), force, rollout, strategy, judgingOf(more)]);
     let wanted: string | undefined;
-    for (const { approval, identities: proposers } of await this.list(scope.namespace, signal)) {
-      const isOpen = approval.status === 'pending' && approval.base === base;
+    for (const { approval, identities: proposers, timing } of await this.list(scope.namespace, signal)) {
+      const isOpen = approval.status === 'pending' && approval.base === base && timing === undefined;
       if (!isOpen || approval.scope.application !== scope.application || !isDeepStrictEqual(proposers, identities))
         continue;
       // It may have been decided since the list was read.
@@ -251,9 +264,12 @@ export class ProposalStore {
 
   async #read(path: string, signal: AbortSignal | undefined): Promise<Proposal | undefined> {
     const znode = await this.#client.getOrUndefined(path, withSignal(signal));
-    const { approval, identities, keys } = (znode && decodeRecord<Partial<Proposal>>(znode.data.toString())) ?? {};
+    const { approval, identities, keys, timing } =
+      (znode && decodeRecord<Partial<Proposal>>(znode.data.toString())) ?? {};
     if (znode === undefined || approval?.scope === undefined || identities === undefined) return undefined;
     const proposal = { approval, identities, keys, version: znode.stat.version };
+    if (timing !== undefined)
+      return { ...proposal, approval: { ...approval, atMs: timing.atMs, forMs: timing.forMs }, timing };
     if (approval.status !== 'pending') return proposal;
     return (await this.#fitsNow(proposal, signal))
       ? proposal
@@ -271,23 +287,27 @@ export class ProposalStore {
     return fits;
   }
 
-  async #makeRoom(namespace: string, signal: AbortSignal | undefined): Promise<void> {
-    const count = (await this.#client.exists(this.#path(namespace), withSignal(signal)))?.numChildren;
-    if (count === undefined) return ensureZnode(this.#client, this.#path(namespace), signal);
+  /** Must precede the writes of a new proposal. @throws TooLargeError */
+  async makeRoom(namespace: string, signal: AbortSignal | undefined): Promise<void> {
+    const count = (await this.#client.exists(this.pathOf(namespace), withSignal(signal)))?.numChildren;
+    if (count === undefined) return ensureZnode(this.#client, this.pathOf(namespace), signal);
     if (count < PROPOSALS_MAX) return;
-    const closed = (await this.list(namespace, signal)).filter(({ approval }) => approval.status !== 'pending');
+    const closed = (await this.list(namespace, signal)).filter(isClosed);
     if (closed.length === 0) throw new TooLargeError('number of pending approvals', count + 1, PROPOSALS_MAX);
-    for (const { approval, version } of closed.slice(Math.floor(closed.length / 2))) {
-      const path = this.#path(namespace, approval.id);
-      const child = approval.status === 'outdated' ? [ops.delete(`${path}/change`)] : [];
+    for (const { approval, timing, version } of closed.slice(Math.floor(closed.length / 2))) {
+      const path = this.pathOf(namespace, approval.id);
+      const child = approval.status === 'outdated' && timing === undefined ? [ops.delete(`${path}/change`)] : [];
       await this.#client.multi([...child, ops.delete(path, version)], withSignal(signal)).catch(unlessRace);
     }
   }
 
-  #path(namespace: string, id?: string): string {
+  pathOf(namespace: string, id?: string): string {
     return `${this.#reader.root}/_approvals/${namespace}${id === undefined ? '' : `/${id}`}`;
   }
 }
+
+const isClosed = ({ approval, timing }: Proposal): boolean =>
+  timing === undefined ? approval.status !== 'pending' : !isWaiting(timing);
 
 function encodeChange({ draft, ...others }: ProposedChange): Buffer {
   const contents = draft?.contents.map(({ bytes, ref }) => ({ ref, base64: bytes.toString('base64') }));

@@ -49,6 +49,8 @@ const COLLECT_EVERY = 20;
 /** A list of proposals reads the warnings of each. */
 const PROPOSAL_WARNINGS_MAX = 20;
 const REJECTIONS_MAX = 3;
+/** The field of the error that no replica has answered the preflight. */
+export const UNANSWERED = 'release';
 /** A schema that declares no keys, as one of zod 3, tells only by its error that `12345` or `true` was meant as a string. */
 const WANTS_STRING = /expected string,? (?:but )?received (?:number|boolean|\d|true|false)/iu;
 
@@ -97,6 +99,12 @@ export interface Intent extends RollbackOptions {
   readonly isEmergency?: boolean;
   /** The identity that has approved the release, and the writes that record the approval. */
   readonly approval?: { readonly by: string; readonly writes: (release: number) => readonly MultiOperation[] };
+  /** Set for a change with a time, whose approval has been checked. `writes` record in its proposals that the release was made. */
+  readonly timed?: {
+    readonly id?: string;
+    readonly approvedBy?: string | undefined;
+    readonly writes: (release: number) => readonly MultiOperation[];
+  };
 }
 
 /** A commit, with a function that returns what its last attempt has found. */
@@ -122,12 +130,12 @@ export class Publisher {
 
   /** @throws as `ConfigStore.publish` */
   async make(intent: Intent): Promise<ReleaseResult> {
-    const { approval, scope, signal } = intent;
+    const { approval, scope, signal, timed } = intent;
     const wait = intent.wait && checkWait(intent.wait);
     const prepared = await this.#prepare(intent);
     const { policy } = prepared;
     let { commit } = prepared;
-    if (policy.requireApproval && approval === undefined) {
+    if (policy.requireApproval && (approval ?? timed) === undefined) {
       const checked = await this.#in.writer.plan(commit);
       const planned = { ...checked, policy, ...prepared.findings() };
       if (!(await this.#in.writer.isUnchanged(commit, checked))) return this.#propose(planned, intent);
@@ -136,7 +144,7 @@ export class Publisher {
     const { record, unchanged } = await this.#in.writer.commit(commit);
     // An approval carries out an earlier run of its source, so it says nothing about what the source asks for now.
     const source = unchanged === undefined ? record.file : unchanged.supply?.file;
-    if (source && approval === undefined) await this.#in.proposals.outdateFrom(source, scope, signal);
+    if (source && (approval ?? timed?.id) === undefined) await this.#in.proposals.outdateFrom(source, scope, signal);
     const {
       kept = [],
       staging,
@@ -178,14 +186,16 @@ export class Publisher {
 
   async #prepare(intent: Intent): Promise<Prepared> {
     const { approval, expectedRelease, force = false, isEmergency = false, promotedFrom, repeats, source } = intent;
-    const { scope, signal, budget = budgetOf(scope) } = intent;
+    const { scope, signal, timed, budget = budgetOf(scope) } = intent;
+    const approvedBy = approval?.by ?? timed?.approvedBy;
     if (expectedRelease !== undefined) checkRelease('expectedRelease', expectedRelease);
     const author = checkText('author', intent.author ?? this.#in.author);
     const comment = checkText('comment', intent.comment);
     const origin = {
       ...(source && { source: checkSource(source) }),
       ...(promotedFrom && { promotedFrom: checkText('promotedFrom', promotedFrom) }),
-      ...(approval && { approvedBy: approval.by }),
+      ...(approvedBy && { approvedBy }),
+      ...(timed?.id && { scheduled: timed.id }),
       ...(isEmergency && { emergency: true as const }),
       ...(force && { isForced: true as const }),
     };
@@ -222,7 +232,7 @@ export class Publisher {
     const { build: make, fence, touches } = intent;
     const commit = { scope, author, comment, expectedRelease, fence, make, repeats, touches, judge, judging, origin };
     return {
-      commit: { ...commit, alsoWrite: approval?.writes, isSynced: !isEmergency, signal },
+      commit: { ...commit, alsoWrite: (approval ?? timed)?.writes, isSynced: !isEmergency, signal },
       policy,
       findings: () => found,
     };
@@ -253,7 +263,7 @@ export class Publisher {
       const cause = `no replica of ${listed(silentApplications)} has answered the preflight`;
       // A lost host stays present for most of a minute, and a policy may reserve emergencies for admins.
       const remedy = 'try again in a minute, or release it now with --force or --emergency REASON';
-      throw new InvalidInputError('release', `was refused: ${cause}; ${remedy}`);
+      throw new InvalidInputError(UNANSWERED, `was refused: ${cause}; ${remedy}`);
     }
     const hasReplicas = accepted.length + unknown.length > 0;
     // The plan of a folder checks the names itself, because it knows which applications belong together.

@@ -1,0 +1,86 @@
+/** Decides which releases conflict with a change that waits for its time. It must not overwrite what somebody has set meanwhile. */
+import { KeyReader } from '../../plan/key-reader.js';
+import { WHOLE_DOCUMENT } from '../../plan/merge-keys.js';
+import type { Timing } from '../../records/scheduled-change.js';
+import type { DocumentKeyName, ReleaseRequest } from '../../records/types.js';
+import { isWithin } from '../../values/keys/key-names.js';
+import { documentId } from '../../values/names.js';
+import { planContextOf, type ReadContext } from '../planning/stored-scope.js';
+import { proposedKeys } from '../policy/proposed-keys.js';
+import type { PlannedRelease } from '../publishing/publisher.js';
+
+/** A release that has changed a key of a waiting change. */
+export interface Conflict {
+  readonly release: number;
+  readonly reason: string;
+  /** Whether later releases have changed all the keys, so that a revert has nothing left to do. */
+  readonly isComplete: boolean;
+}
+
+const profileOf = ({ document }: DocumentKeyName): string => document.slice(0, document.indexOf('/') + 1);
+
+/** A key counts in all documents of its profile, because they override each other. */
+export function overlap(one: DocumentKeyName, other: DocumentKeyName): boolean {
+  if (one.name === WHOLE_DOCUMENT || other.name === WHOLE_DOCUMENT) return one.document === other.document;
+  return profileOf(one) === profileOf(other) && (isWithin(one.name, other.name) || isWithin(other.name, one.name));
+}
+
+export const isAmong = (key: DocumentKeyName, keys: readonly DocumentKeyName[]): boolean =>
+  keys.some((each) => overlap(each, key));
+
+export const nameOf = ({ document, name }: DocumentKeyName): string => (name === WHOLE_DOCUMENT ? document : name);
+
+/** Returns the keys that a planned release changes. */
+export async function changedKeysOf(
+  { base, draft, record }: PlannedRelease,
+  context: ReadContext,
+): Promise<DocumentKeyName[]> {
+  const keys = await proposedKeys(base, draft, context);
+  return keys ?? record.changes.map((each) => ({ document: documentId(each), name: WHOLE_DOCUMENT }));
+}
+
+/**
+ * Adds the keys that a request sets to those that it changes now, because a key may have another value by the time that it is due. A list
+ * is one key.
+ */
+export function withRequestedKeys(
+  changed: readonly DocumentKeyName[],
+  { changes = [], edits = [], file }: Partial<Pick<ReleaseRequest, 'changes' | 'edits' | 'file'>>,
+): DocumentKeyName[] {
+  const documents = file === undefined ? changes.map(documentId) : [];
+  const keys: DocumentKeyName[] = documents.map((document) => ({ document, name: WHOLE_DOCUMENT }));
+  keys.push(...changed.filter(({ document }) => !documents.includes(document)));
+  for (const { document = 'main', name, profile } of edits) {
+    const key = { document: documentId({ name: document, profile }), name: name.replace(/\[\d+\].*/u, '') };
+    if (!isAmong(key, keys)) keys.push(key);
+  }
+  return keys;
+}
+
+/** Reads the releases after `timing.checkedRelease`, up to `current`. Returns `undefined` if none of them conflicts with the change. */
+export async function findConflict(
+  timing: Timing,
+  current: number,
+  context: ReadContext,
+): Promise<Conflict | undefined> {
+  const history = new KeyReader(planContextOf(context));
+  const touched = new Set<DocumentKeyName>();
+  let first: Omit<Conflict, 'isComplete'> | undefined;
+  let release = current;
+  while (release > timing.checkedRelease) {
+    const record = await context.reader.intactRecord(context.scope, release, context.signal);
+    if (record === undefined)
+      return { release, reason: `release ${release} is no longer kept, and may have changed a key`, isComplete: false };
+    // Changes with a time follow each other by design, as the steps of a ramp do. Only a whole document would undo the earlier ones.
+    const isEarlierStep = record.scheduled !== undefined && timing.reverts === undefined;
+    const changed = await history.changedBy(record);
+    const own = timing.keys.filter((key) => isAmong(key, changed) && (!isEarlierStep || key.name === WHOLE_DOCUMENT));
+    const hasNewerFile = timing.file !== undefined && record.file === timing.file && !isEarlierStep;
+    for (const key of own) touched.add(key);
+    const what = own[0] === undefined ? 'the file' : nameOf(own[0]);
+    if (own.length > 0 || hasNewerFile)
+      first = { release, reason: `release ${release} by ${record.author} has changed ${what} meanwhile` };
+    release = record.parent;
+  }
+  return first && { ...first, isComplete: touched.size === timing.keys.length };
+}
