@@ -1,6 +1,6 @@
 /** The link on a WebSocket keeps the rules of the long poll, and a process polls wherever a socket does not work. */
 import { remoteApi } from '@corral/api';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
@@ -202,6 +202,32 @@ describe('a process', () => {
     const { close, hasKeptLease } = await start(urls().slice(0, count), dropRepeats);
     await stage.sleep(190_000);
     expect([hasKeptLease(), droppedCount]).toEqual([true, 2]);
+    await close();
+  });
+
+  it('replaces its socket within 40 minutes, so that the old worker of a proxy can end', async () => {
+    const connections: Duplex[] = [];
+    const { close, hasKeptLease } = await start(urls(), (each) => connections[connections.push(each) - 1]!);
+    const first = [...connections];
+    const { clock } = stage.cluster.caller;
+    const nowMs = clock.nowMs.bind(clock);
+    jest.spyOn(clock, 'nowMs').mockImplementation(() => nowMs() + 38 * 60_000);
+    await stage.sleep(20_000);
+    expect([hasKeptLease(), await metric('link_sockets'), first.every((each) => each.destroyed)]).toEqual([
+      true,
+      1,
+      true,
+    ]);
+    await close();
+  });
+
+  it('has a socket again after one poll, if a proxy has refused the dial that followed a lost platform', async () => {
+    let refusalsLeft = 0;
+    const { close } = await start(urls(), (each) => (refusalsLeft-- > 0 ? withoutUpgrades(each) : each));
+    refusalsLeft = 2;
+    stage.platforms[0]!.simulated.crash();
+    await stage.sleep(15_000);
+    expect(await metric('link_sockets', 1)).toBe(1);
     await close();
   });
 

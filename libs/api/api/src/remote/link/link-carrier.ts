@@ -13,7 +13,7 @@ import {
   type SocketEnding,
   type SocketListener,
 } from '@corral/platform-client';
-import { backoffMs, jitteredMs } from '@corral/primitives';
+import { backoffMs, jitteredMs, messageOf } from '@corral/primitives';
 import { offLoop } from '@corral/timing';
 import type { LinkAnswer } from '../../contract/processes/link.js';
 import { type Connection, remoteProblem } from '../connection.js';
@@ -25,6 +25,8 @@ const LOAD_AFTER_MS = 1000;
 const POLL = { minMs: 60_000, maxMs: 3_600_000 };
 /** A socket that has worked for this long shows that the path carries frames. */
 const PROVEN_MS = 60_000;
+/** A proxy keeps its old workers after a reload until their sockets have ended, so a process replaces its socket after about this time. */
+const AGE_MS_MAX = 30 * 60_000;
 /** A platform that still lacks the ensemble at its second answer is not merely waiting for an election. */
 const STALE_ANSWERS_MAX = 2;
 /** While every port is closed, a process dials only its own platform this often between two tries of all, so that a fleet returns spread. */
@@ -55,6 +57,9 @@ export class LinkCarrier implements SocketListener {
   readonly #connection: Connection;
   #socket: PlatformSocket | undefined;
   #openedAtMs = 0;
+  #replacesAtMs = Infinity;
+  /** Whether the socket was dialed, and was not the connection of a poll that had just been answered. */
+  #isDialed = false;
   #pollsUntilMs = Infinity;
   #cancelLoad: (() => void) | undefined;
   #silenceCount = 0;
@@ -87,8 +92,7 @@ export class LinkCarrier implements SocketListener {
     const { clock } = this.#connection;
     if (this.#pollsUntilMs !== Infinity) return;
     const allow = (): void => void (this.#pollsUntilMs = -Infinity);
-    // A bundle that lacks the library keeps polling.
-    const load = (): void => void offLoop(this.#sockets.load()).then(allow, () => undefined);
+    const load = (): void => void offLoop(this.#sockets.load()).then(allow, warnOfPolling);
     this.#cancelLoad = clock.background.after(LOAD_AFTER_MS, load);
   }
 
@@ -110,6 +114,7 @@ export class LinkCarrier implements SocketListener {
     const mustPoll = this.#connection.clock.nowMs() < this.#pollsUntilMs;
     if (this.#socket !== undefined || mustPoll || (!this.#mayUpgrade && this.#lastUrl === undefined)) return undefined;
     const opening = this.#mayUpgrade ? this.#sockets.upgrade(PATH, timeoutMs) : this.#dial(timeoutMs, hasNews, signal);
+    this.#isDialed = !this.#mayUpgrade;
     this.#mayUpgrade = false;
     return opening.then(
       (socket) => (signal.aborted ? socket?.close() : this.#use(socket)),
@@ -159,14 +164,15 @@ export class LinkCarrier implements SocketListener {
     const hasServed = this.#lastAnswer !== undefined;
     if (ending === 'moved') this.#sockets.leave(this.#socket!, false);
     this.#closeSocket();
-    if (ending === 'refused' || !hasServed) this.#pollFor(POLL.minMs);
+    if (ending === 'refused') this.#pollFor(POLL.minMs);
+    else if (!hasServed) this.#pollAfterFailure();
     exchange?.onInterrupted();
   }
 
   /** A socket with a waiting message is kept, because hanging up on that tells the platform that the process has ended. */
   #closeIfOutdated(): void {
     if (this.#socket === undefined || this.#exchange !== undefined) return;
-    if (this.#sockets.hasCurrentCredentials(this.#socket)) return;
+    if (!this.#isOld() && this.#sockets.hasCurrentCredentials(this.#socket)) return;
     this.#closeSocket();
     // A function that makes a new token for each call would otherwise cost a connection for each message.
     if (this.#connection.clock.nowMs() - this.#openedAtMs < PROVEN_MS) this.#pollFor(POLL.minMs);
@@ -175,10 +181,14 @@ export class LinkCarrier implements SocketListener {
   /** A token that cannot be read fails the next message, where the error can be reported. */
   #mayRepeat(): boolean {
     try {
-      return this.#sockets.hasCurrentCredentials(this.#socket!);
+      return !this.#isOld() && this.#sockets.hasCurrentCredentials(this.#socket!);
     } catch {
       return false;
     }
+  }
+
+  #isOld(): boolean {
+    return this.#connection.clock.nowMs() >= this.#replacesAtMs;
   }
 
   async #dial(timeoutMs: number, hasNews: () => boolean, signal: AbortSignal): Promise<PlatformSocket | undefined> {
@@ -199,15 +209,16 @@ export class LinkCarrier implements SocketListener {
 
   #use(socket: PlatformSocket | undefined): void {
     this.#isOutage = false;
-    if (socket === undefined || socket.isClosed) return this.#pollFor(POLL.minMs);
+    if (socket === undefined || socket.isClosed) return this.#pollAfterFailure();
     this.#socket = socket;
     this.#openedAtMs = this.#connection.clock.nowMs();
+    this.#replacesAtMs = this.#openedAtMs + jitteredMs(AGE_MS_MAX, this.#connection.random(), 0.75, 1.25);
     socket.listener = this;
   }
 
   #failToOpen(error: unknown): void {
     this.#isOutage = this.#lastUrl !== undefined && isRefusedDial(error);
-    if (!this.#isOutage) this.#pollFor(POLL.minMs);
+    if (!this.#isOutage) this.#pollAfterFailure();
     // After a timeout at one of several platforms, the long poll tries the others at once.
     const hasOthers =
       error instanceof PlatformUnreachableError && error.failures.length === 1 && !this.#sockets.hasOneUrl;
@@ -217,6 +228,15 @@ export class LinkCarrier implements SocketListener {
   #poll(exchange: Exchange): void {
     this.#lastUrl = undefined;
     exchange.poll();
+  }
+
+  /**
+   * A dial may have reached a platform that is starting, or a proxy that has not noticed a lost one yet, so one answered poll clears that
+   * doubt. A failure right after such a poll shows that the path carries no sockets.
+   */
+  #pollAfterFailure(): void {
+    if (this.#isDialed) this.#lastUrl = undefined;
+    else this.#pollFor(POLL.minMs);
   }
 
   #pollFor(durationMs: number): void {
@@ -296,6 +316,13 @@ export class LinkCarrier implements SocketListener {
     this.#connection.reachability.noteError(problem);
     return problem;
   }
+}
+
+/** The long poll works without the library, but costs the platforms several times as much. */
+function warnOfPolling(error: unknown): void {
+  process.emitWarning(
+    `Corral polls instead of using a WebSocket, because the package ws failed to load: ${messageOf(error)}. In an ES module bundle, define require with createRequire, or leave ws external`,
+  );
 }
 
 const isRefusedDial = (error: unknown): boolean => error instanceof PlatformUnreachableError && !error.hasTimedOut;
