@@ -8,7 +8,8 @@ import { tableOf } from '../../print-lines.js';
 import { flagLines } from '../config/as-code/plan-lines.js';
 import { emergencyOption, keyFileOption, ofScope, printRelease, releasing } from '../config/document-options.js';
 import { readKeys } from '../config/keys/comparison.js';
-import { type ChangeFlags, dryRunOption, publishOrPlan, requestOf } from '../config/release-change.js';
+import { type ChangeFlags, dryRunOption, publishOrPlan, releaseChange, requestOf } from '../config/release-change.js';
+import { timed } from '../config/schedule.js';
 import { withStore } from '../config/with-store.js';
 import { timeOf } from '../jobs/job-lines.js';
 
@@ -54,7 +55,7 @@ export const flag: DefineCommand = (group) => {
 };
 
 const stepCommand = (parent: Command, name: string, summary: string) =>
-  releasing(ofScope(parent, name, summary))
+  releasing(timed(ofScope(parent, name, summary)))
     .argument('<flag>', 'such as new-checkout')
     .option('--profile <name>', 'change the flag of a profile')
     .addOption(dryRunOption())
@@ -68,6 +69,7 @@ async function releaseStep(
   step: FlagStep,
 ): Promise<void> {
   const edits = [{ name: `flags.${name.replace(/^flags\./u, '')}`, profile: options.profile, flag: step }];
+  if (options.at !== undefined) return releaseChange(scope, options, { edits });
   const result = await withStore(options, async (store) => {
     const outcome = await publishOrPlan(store, options, requestOf(scope, options, { edits }));
     if (!('release' in outcome) || outcome.isUnchanged === true || options.output !== 'table') return outcome;

@@ -156,6 +156,23 @@ describe('a change for later', () => {
     expect(await problems()).toEqual([expect.stringContaining('the file')]);
   });
 
+  it('conflicts with a change of a flag only in the setting that its step names', async () => {
+    await startScheduler();
+    const step = (flag: object) => ({ edits: [{ name: 'flags.search', flag }] });
+    const tenant = (value: string) => ({ attribute: 'tenant', operator: 'is', value });
+    await set({}, step({ isNew: true, isOn: true, add: [tenant('acme')] }));
+    await later(5000, {}, step({ share: 10 }));
+    await later(6000, {}, step({ isOn: true }));
+    expect((await set({}, step({ add: [tenant('beta')] }))).warnings).toBeUndefined();
+    expect((await set({}, step({ isOn: false }))).warnings).toHaveLength(1);
+    await later(MINUTE, {}, step({ share: 50 }));
+    await stage.pass(10_000);
+    expect((await stage.run(store.keys.list(SCOPE))).flags![0]!.summary).toMatch(/^off.*acme.*beta.*10 %/u);
+    await set({}, step({ share: 1 }));
+    await stage.pass(MINUTE);
+    expect(await problems()).toEqual([expect.stringContaining('(switch)'), expect.stringContaining('(share)')]);
+  });
+
   it('stores and shows no secret', async () => {
     await startScheduler();
     const change = await later(5000, { 'db.password': 'hunter-two' });

@@ -1,11 +1,10 @@
 /** An ordinary change never waits for a scheduled one, because it may be the fix of an incident. Its author learns what it displaces. */
-import { KeyReader } from '../../plan/key-reader.js';
 import { utcText } from '../../records/scheduled-change.js';
 import type { DocumentKeyName, ReleaseRequest, ReleaseResult } from '../../records/types.js';
-import { planContextOf } from '../planning/stored-scope.js';
 import type { Intent, PlannedRelease, Publisher } from '../publishing/publisher.js';
 import type { StoreParts } from '../store-parts.js';
-import { changedKeysOf, isAmong, withRequestedKeys } from './timed-keys.js';
+import { readChangedSettings } from './flag-settings.js';
+import { changedKeysOf, isAmong, readChangeOf, withRequestedKeys } from './timed-keys.js';
 import type { TimedProposal } from './timed-proposals.js';
 
 type Request = Pick<ReleaseRequest, 'edits'>;
@@ -19,7 +18,9 @@ export async function planBesideSchedule(
   const { scope, signal } = intent;
   const [planned, waiting] = await Promise.all([publisher.plan(intent), readWaiting(intent, parts)]);
   if (waiting.length === 0) return planned;
-  const changed = await changedKeysOf(planned, { ...parts, scope, signal });
+  const context = { ...parts, scope, signal };
+  const settings = await readChangedSettings(planned.base, planned.draft, context);
+  const changed = [...(await changedKeysOf(planned, context)), ...settings];
   const warnings = warningsAbout(waiting, changed, withRequestedKeys([], { edits }));
   return { ...planned, warnings: [...planned.warnings, ...warnings] };
 }
@@ -49,7 +50,7 @@ async function readChangedKeys(
 ): Promise<DocumentKeyName[]> {
   if (isUnchanged === true) return [];
   const record = await parts.reader.recordOf(scope, release.release, signal);
-  return new KeyReader(planContextOf({ ...parts, scope, signal })).changedBy(record);
+  return readChangeOf(record, { ...parts, scope, signal });
 }
 
 function warningsAbout(

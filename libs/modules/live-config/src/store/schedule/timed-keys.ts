@@ -1,13 +1,16 @@
 /** Decides which releases conflict with a change that waits for its time. It must not overwrite what somebody has set meanwhile. */
 import { KeyReader } from '../../plan/key-reader.js';
 import { WHOLE_DOCUMENT } from '../../plan/merge-keys.js';
+import type { ReleaseRecord } from '../../records/record.js';
 import type { Timing } from '../../records/scheduled-change.js';
 import type { DocumentKeyName, ReleaseRequest } from '../../records/types.js';
 import { isWithin } from '../../values/keys/key-names.js';
+import type { KeyEdit } from '../../values/keys/types.js';
 import { documentId } from '../../values/names.js';
 import { planContextOf, type ReadContext } from '../planning/stored-scope.js';
 import { proposedKeys } from '../policy/proposed-keys.js';
 import type { PlannedRelease } from '../publishing/publisher.js';
+import { readChangedSettings, settingsOfStep } from './flag-settings.js';
 
 /** A release that has changed a key of a waiting change. */
 export interface Conflict {
@@ -40,8 +43,7 @@ export async function changedKeysOf(
 }
 
 /**
- * Adds the keys that a request sets to those that it changes now, because a key may have another value by the time that it is due. A list
- * is one key.
+ * Adds the keys that a request sets to those that it changes now, because a key may have another value by the time that it is due.
  */
 export function withRequestedKeys(
   changed: readonly DocumentKeyName[],
@@ -50,11 +52,36 @@ export function withRequestedKeys(
   const documents = file === undefined ? changes.map(documentId) : [];
   const keys: DocumentKeyName[] = documents.map((document) => ({ document, name: WHOLE_DOCUMENT }));
   keys.push(...changed.filter(({ document }) => !documents.includes(document)));
-  for (const { document = 'main', name, profile } of edits) {
-    const key = { document: documentId({ name: document, profile }), name: name.replace(/\[\d+\].*/u, '') };
-    if (!isAmong(key, keys)) keys.push(key);
-  }
+  for (const key of edits.map(keyOfEdit)) if (!isAmong(key, keys)) keys.push(key);
   return keys;
+}
+
+/** A list is one key. */
+const keyOfEdit = ({ document = 'main', name, profile }: KeyEdit): DocumentKeyName => ({
+  document: documentId({ name: document, profile }),
+  name: name.replace(/\[\d+\].*/u, ''),
+});
+
+/** Returns the keys that a change for later depends on. Those of a flag's step are its settings, and not the keys that hold them now. */
+export function keysToWaitWith(
+  changed: readonly DocumentKeyName[],
+  { changes, edits = [], file }: Pick<ReleaseRequest, 'changes' | 'edits' | 'file'>,
+): DocumentKeyName[] {
+  const steps = edits.filter(({ flag }) => flag !== undefined);
+  const others = changed.filter((key) => !isAmong(key, steps.map(keyOfEdit)));
+  const settings = steps.flatMap((edit) => settingsOfStep(keyOfEdit(edit), edit.flag!));
+  return [
+    ...withRequestedKeys(others, { changes, edits: edits.filter((edit) => !steps.includes(edit)), file }),
+    ...settings,
+  ];
+}
+
+/** Returns the keys and the settings of flags that a release has changed. */
+export async function readChangeOf(record: ReleaseRecord, context: ReadContext): Promise<DocumentKeyName[]> {
+  const history = new KeyReader(planContextOf(context));
+  const parent = await history.context.lookUp.record(record.parent);
+  const settings = await readChangedSettings(parent ?? { documents: [] }, record, context);
+  return [...(await history.changedBy(record)), ...settings];
 }
 
 /** Reads the releases after `timing.checkedRelease`, up to `current`. Returns `undefined` if none of them conflicts with the change. */
@@ -63,7 +90,6 @@ export async function findConflict(
   current: number,
   context: ReadContext,
 ): Promise<Conflict | undefined> {
-  const history = new KeyReader(planContextOf(context));
   const touched = new Set<DocumentKeyName>();
   let first: Omit<Conflict, 'isComplete'> | undefined;
   let release = current;
@@ -73,7 +99,7 @@ export async function findConflict(
       return { release, reason: `release ${release} is no longer kept, and may have changed a key`, isComplete: false };
     // Changes with a time follow each other by design, as the steps of a ramp do. Only a whole document would undo the earlier ones.
     const isEarlierStep = record.scheduled !== undefined && timing.reverts === undefined;
-    const changed = await history.changedBy(record);
+    const changed = await readChangeOf(record, context);
     const own = timing.keys.filter((key) => isAmong(key, changed) && (!isEarlierStep || key.name === WHOLE_DOCUMENT));
     const hasNewerFile = timing.file !== undefined && record.file === timing.file && !isEarlierStep;
     for (const key of own) touched.add(key);

@@ -30,7 +30,7 @@ import { CALLER, identitiesOf, type OnBehalfOf } from '../policy/identity.js';
 import type { Intent, PlannedRelease, Publisher } from '../publishing/publisher.js';
 import { intentOf } from '../publishing/release-changes.js';
 import type { StoreParts } from '../store-parts.js';
-import { changedKeysOf, findConflict, isAmong, nameOf, withRequestedKeys } from './timed-keys.js';
+import { changedKeysOf, findConflict, isAmong, keysToWaitWith, nameOf, withRequestedKeys } from './timed-keys.js';
 import { describeTimed, ended, type TimedProposal } from './timed-proposals.js';
 
 const DURATION_MS_MIN = 1000;
@@ -154,7 +154,7 @@ export class TimedPublisher {
       status: needsApproval ? 'pending' : 'scheduled',
       atMs,
       forMs,
-      keys: withRequestedKeys(await changedKeysOf(planned, context), request),
+      keys: keysToWaitWith(await changedKeysOf(planned, context), request),
       documents: await diffOfPlanned(planned, context, rights),
       caller: identities.length === 0 ? undefined : { name: rights!.name, login: rights!.login },
       needsApproval: needsApproval || undefined,
