@@ -243,7 +243,7 @@ const suites = [
     tier: 'ecosystem',
     timeoutS: 300,
     place: 'online',
-    variables: { CORRAL_KAFKA_JARS: '/tmp/corral-kafka' },
+    variables: { CORRAL_KAFKA_JARS: '/tmp/corral-kafka', CORRAL_ELASTICMQ_JARS: '/tmp/corral-elasticmq' },
     ci: NONE,
   },
   {

@@ -8,12 +8,13 @@ import type { Requirement } from '../../harness/requirements.js';
 export const PORTS = { first: 28_800, last: 28_999 };
 
 const KAFKA_JARS = process.env['CORRAL_KAFKA_JARS'] ?? '/tmp/corral-kafka';
+const ELASTICMQ_JARS = process.env['CORRAL_ELASTICMQ_JARS'] ?? '/tmp/corral-elasticmq';
 /** Debian's command of this name changes to another user, who cannot write the test's folder. */
 const RABBITMQ = '/usr/lib/rabbitmq/bin/rabbitmq-server';
 const [NATS, MOSQUITTO, REDIS] = ['/usr/sbin/nats-server', '/usr/sbin/mosquitto', '/usr/bin/redis-server'];
 
 export const needsBrokers: Requirement = () => {
-  const missing = [KAFKA_JARS, RABBITMQ, NATS, MOSQUITTO, REDIS].filter((path) => !existsSync(path));
+  const missing = [KAFKA_JARS, ELASTICMQ_JARS, RABBITMQ, NATS, MOSQUITTO, REDIS].filter((path) => !existsSync(path));
   return missing.length === 0 ? undefined : `missing ${missing.join(', ')}; npm run test:all installs the brokers`;
 };
 
@@ -77,7 +78,21 @@ const kafka: Start = async (folder, port, [controllerPort]) => {
   return [await started(/Kafka Server started/, 'java', [...java, 'kafka.Kafka', file])];
 };
 
+const elasticmq: Start = async (folder, port) => {
+  const file = join(folder, 'elasticmq.conf');
+  const settings = [
+    'include classpath("application.conf")',
+    `node-address { host = "127.0.0.1", port = ${port} }`,
+    `rest-sqs { bind-hostname = "127.0.0.1", bind-port = ${port} }`,
+    'rest-stats.enabled = false',
+  ];
+  writeFileSync(file, settings.join('\n'));
+  const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', `-Dconfig.file=${file}`, '-cp', join(ELASTICMQ_JARS, '*')];
+  return [await started(/ElasticMQ server .* started/, 'java', [...java, 'org.elasticmq.server.Main'])];
+};
+
 const STARTS = {
+  elasticmq,
   rabbitmq,
   kafka,
   nats: async (_folder, port) => [await started(/Server is ready/, NATS, ['-a', '127.0.0.1', '-p', String(port)])],

@@ -1,4 +1,4 @@
-/** Nest's microservices under steady load, with real brokers, in projects that have installed the tarball. Needs the registry of npm. */
+/** Calls of Nest's microservices under steady load, in projects that have installed the tarball. Needs the registry of npm. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,16 +20,12 @@ const PACKAGES = {
   '@types/node': '20',
   'amqp-connection-manager': '5',
   amqplib: '0.10',
-  bullmq: '5',
   'class-transformer': '0.5',
   'class-validator': '0.14',
-  ioredis: '5',
-  kafkajs: '2',
-  mqtt: '5',
   'reflect-metadata': '0.2',
   rxjs: '7',
 };
-const OF_NEST = ['bullmq', 'common', 'core', 'microservices', 'platform-express'];
+const OF_NEST = ['common', 'core', 'microservices', 'platform-express'];
 const RUNNING = /^running$|successfully started/m;
 
 const ends: (() => unknown)[] = [];
@@ -41,20 +37,17 @@ let folder: string;
 
 async function install(major: string): Promise<void> {
   const nest = Object.fromEntries(OF_NEST.map((name) => [`@nestjs/${name}`, major]));
-  const nats: Record<string, string> = major === '11' ? { nats: '2' } : { '@nats-io/transport-node': '3' };
   project = new Project(join(home, major), {
     type: 'module',
     tarballs: [tarball],
-    npm: { ...PACKAGES, ...nest, ...nats },
+    npm: { ...PACKAGES, ...nest },
   });
   await project.install();
   writeFileSync(join(project.folder, 'stock.proto'), guideBlock('microservices.md', 'syntax ='));
   const templateOf = (name: string): string =>
     readFileSync(join(repositoryRoot(), `test/ecosystem/microservices/${name}.ts.template`), 'utf8');
   await project.compile({
-    ...Object.fromEntries(
-      ['consumer', 'load', 'orders', 'producer', 'topic', 'transports'].map((name) => [name, templateOf(name)]),
-    ),
+    ...Object.fromEntries(['load', 'orders'].map((name) => [name, templateOf(name)])),
     stock: guideBlock('microservices.md', 'class StockModule'),
     mailer: guideBlock('microservices.md', 'class MailerModule'),
     gateway: guideBlock('microservices.md', 'class GatewayModule'),
@@ -153,51 +146,6 @@ function callTests(): void {
   });
 }
 
-function consumerTests(): void {
-  it.each<[kind: string, broker: BrokerName, keepsMessages: boolean]>([
-    ['RabbitMQ', 'rabbitmq', true],
-    ['Kafka', 'kafka', true],
-    ['BullMQ', 'redis', true],
-    ['MQTT with a session', 'mosquitto', true],
-    ['MQTT', 'mosquitto', false],
-    ['NATS', 'nats', false],
-    ['Redis', 'redis', false],
-  ])(
-    'loses no message of %s in two deployments beside a guest, and keeps its values live',
-    async (KIND, broker, keepsMessages) => {
-      const variables = { KIND, BROKER_PORT: String(await brokerPort(broker)) };
-      const startConsumer = (HYBRID = ''): Promise<TestProcess> =>
-        start('consumer', { ...variables, HYBRID }, /^running$/m);
-      if (broker === 'kafka') await start('topic', variables, /^created$/m);
-      await corral('config set shop/consumer mail.sender=shop');
-      const consumers = [await startConsumer()];
-      // A message that the guest takes is missing at the end, unless the broker gives each message to all.
-      const guest = await start('consumer', { ...variables, CORRAL_GUEST: 'true', HYBRID: '1' }, /^running$/m);
-      const producer = await start('producer', variables, /^sent 1$/m);
-      for (let count = 0; count < 2; count += 1) {
-        const old = consumers.at(-1)!;
-        await old.untilOutput(/^stored/m);
-        await underLoad();
-        // Where the broker keeps messages, the successor starts with a backlog.
-        if (keepsMessages) await old.stop();
-        consumers.push(await startConsumer('1'));
-        if (!keepsMessages) await underLoad().then(() => old.stop());
-      }
-      await corral('config set shop/consumer mail.sender=store --wait');
-      await consumers.at(-1)!.untilOutput(/from store/);
-      await producer.stop();
-      const missing = async (): Promise<string[]> => {
-        const stored = new Set(printed(/^stored (\d+)/gm, ...consumers));
-        return printed(/^sent (\d+)/gm, producer).filter((id) => !stored.has(id));
-      };
-      await until('every message is stored', missing, ({ length }) => length === 0);
-      expect(printed(/^(lost.*|.*WARN \[Corral.*)/gm, ...consumers)).toEqual([]);
-      await guest.stop();
-      expect(printed(/^(stored.*|.*Error.*)/gm, guest)).toEqual([]);
-    },
-  );
-}
-
 describeWith("Nest's microservices", [needsBrokers], () => {
   beforeAll(() => {
     home = mkdtempSync(join(tmpdir(), 'corral-microservices-'));
@@ -222,6 +170,5 @@ describeWith("Nest's microservices", [needsBrokers], () => {
   describe.each(['11', '12'])('on NestJS %s', (major) => {
     beforeAll(() => install(major));
     callTests();
-    consumerTests();
   });
 });

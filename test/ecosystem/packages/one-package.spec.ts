@@ -54,7 +54,6 @@ async function main() {
   const transport = { transport: Transport.TCP, options: { host: '127.0.0.1', port: 0 } } as const;
   const server = await NestFactory.createMicroservice(root, { ...options, ...transport });
   await server.listen();
-  if (process.argv[2] === 'announce') server.get(ServiceRegistrar).announce(server.unwrap<import('node:net').Server>());
   await server.get(ServiceRegistrar).whenRegistered;
   const clients = CorralModule.forClients([{ provide: 'it', service: 'pricing' }]);
   const caller = await NestFactory.createApplicationContext(rootOf(corral.module(), clients), options);
@@ -76,7 +75,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe.each([
   { manager: 'npm', version: '11.1.18', type: 'commonjs' },
-  { manager: 'pnpm', version: '11.0.20', type: 'commonjs' },
+  { manager: 'pnpm', version: '11.1.4', type: 'commonjs' },
   { manager: 'npm', version: '12.1.3', type: 'module' },
   { manager: 'pnpm', version: '12.0.4', type: 'module' },
 ] as const)('$manager in a project with NestJS $version', ({ manager, type, version }) => {
@@ -105,8 +104,7 @@ describe.each([
   it('calls a microservice, and injects a class of a library that is installed beside it', async () => {
     await add(`@nestjs/microservices@${version}`, ...libraries.filter((file) => packageOf(file) === 'registry'));
     await project.compile({ peers: WITH_PEERS });
-    // Before 11.1.4, NestJS does not tell a module of its microservices.
-    const args = ['dist/peers.js', version.startsWith('11.0.') ? 'announce' : ''];
+    const args = ['dist/peers.js'];
     const expected = 'socket connected\ntea costs 12 connected true\ninstances: 1\n';
     expect(await project.run(process.execPath, args)).toBe(expected);
     // With this flag, Node.js takes the CommonJS build, as Jest does.

@@ -43,12 +43,13 @@ import { JobMethods } from './jobs/job-methods.js';
 import { FirstToStopModule, GracefulShutdown } from './lifecycle/graceful-shutdown.js';
 import { ProcessHealth } from './lifecycle/process-health.js';
 import { SettledStart } from './lifecycle/settled-start.js';
-import { ConsumerGate } from './microservices/consumer-gate.js';
-import { QueueFactories, QueueLibraries } from './microservices/queue-libraries.js';
 import { SlowStart } from './lifecycle/slow-start.js';
 import { NameCollisions } from './names/name-collisions.js';
 import { ServiceRegistrar } from './registration/service-registrar.js';
 import { ShardWorkers } from './sharding/shard-workers.js';
+import { FactoryAdapters, SourceAdapters } from './sources/source-adapters.js';
+import { SourceLifeCycle } from './sources/source-life-cycle.js';
+import { WorkSources } from './sources/work-sources.js';
 
 /**
  * Service discovery, live configuration and leader election in a NestJS application.
@@ -63,19 +64,20 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     ...providers,
     ...connectionProviders,
     ConfigExplorer,
-    ConsumerGate,
     CorralHealthIndicator,
     CorralReadinessIndicator,
+    FactoryAdapters,
     GracefulShutdown,
     NameCollisions,
     JobMethods,
     KeyDeclarer,
-    QueueFactories,
-    QueueLibraries,
     ServiceHttp,
     SettledStart,
     ShardWorkers,
     SlowStart,
+    SourceAdapters,
+    SourceLifeCycle,
+    WorkSources,
   ],
   exports: [
     Client,
@@ -94,6 +96,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
     ExclusiveJobs,
     RoleHolders,
     ShardWorkers,
+    WorkSources,
   ],
 })
 /**
@@ -111,8 +114,7 @@ import { ShardWorkers } from './sharding/shard-workers.js';
  *
  * If a provider fails to start, Corral closes its connection. If one of your hooks or `listen()` fails, call `app.close()`.
  *
- * At shutdown, streams count as requests in progress, except server-sent events. Waiting for microservice handlers requires
- * NestJS 11.1.4 or later.
+ * At shutdown, streams count as requests in progress, except server-sent events.
  *
  * @example
  * ```ts

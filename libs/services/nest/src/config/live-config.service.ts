@@ -157,6 +157,7 @@ export class LiveConfigService {
   /** Ends the subscription and all streams. The last values can still be read. */
   async close(options?: CloseOptions): Promise<void> {
     this.#stopWatchingSource?.();
+    this.startReads.end();
     this.#changes.complete();
     await this.#given?.close?.(options);
   }

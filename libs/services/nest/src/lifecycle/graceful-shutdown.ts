@@ -1,4 +1,3 @@
-import { messageOf } from '@corral/primitives';
 import {
   Connection,
   type CorralOptions,
@@ -20,16 +19,16 @@ import {
 import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Server as HttpServer } from 'node:http';
 import { constants } from 'node:os';
-import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import { OPTIONS_IN_FORCE } from '../corral-options.js';
-import { ConsumerGate } from '../microservices/consumer-gate.js';
-import { QueueLibraries } from '../microservices/queue-libraries.js';
-import { prepareStop, type StopConsuming } from '../microservices/stop-consuming.js';
-import { hasHiddenTransport, onTransportServer, protocolOf } from '../microservices/transport-servers.js';
+import { onTransportServer, protocolOf } from '../microservices/transport-servers.js';
 import type { Server } from '../microservices/types.js';
 import { log } from '../nest-logging.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
 import { ShardWorkers } from '../sharding/shard-workers.js';
+import { SourceLifeCycle } from '../sources/source-life-cycle.js';
+import { adaptTransport } from '../sources/transports/adapt-transport.js';
+import { WorkSources } from '../sources/work-sources.js';
 import { ProcessHealth } from './process-health.js';
 import { trackMessages } from './track-requests.js';
 
@@ -38,11 +37,6 @@ import { trackMessages } from './track-requests.js';
  * when it closes.
  */
 const REPLY_MS = 100;
-
-/** NestJS keeps the server of grpc-js in this field while it listens. */
-interface GrpcServer {
-  readonly grpcClient?: { tryShutdown(onClosed: () => void): void } | null;
-}
 
 /** NestJS calls the hooks of this module last during a start, and first during a shutdown. */
 @Module({})
@@ -62,18 +56,14 @@ export class FirstToStopModule implements OnApplicationBootstrap, OnModuleDestro
 /** Stops consuming, deregisters, hands work over, and waits for requests and jobs, before any shutdown hook of the application runs. */
 @Injectable()
 export class GracefulShutdown {
-  readonly #brokerStops: StopConsuming[] = [];
-  /** A custom transport can be stopped only by closing it. */
-  readonly #customCloses: StopConsuming[] = [];
-  readonly #grpcServers: GrpcServer[] = [];
   #hasTransport = false;
   #isAttached = false;
   #isHandlingSigterm = false;
   #drained: Promise<void> | undefined;
 
   @Inject(HttpAdapterHost) private readonly http!: HttpAdapterHost;
-  @Inject(QueueLibraries) private readonly queues!: QueueLibraries;
-  @Inject(ConsumerGate) private readonly gate!: ConsumerGate;
+  @Inject(WorkSources) private readonly sources!: WorkSources;
+  @Inject(SourceLifeCycle) private readonly consumers!: SourceLifeCycle;
   @Inject(ExclusiveJobs) private readonly jobs!: ExclusiveJobs;
   @Inject(Connection) private readonly connection!: Connection;
   @Inject(ProcessHealth) private readonly health!: ProcessHealth;
@@ -97,14 +87,6 @@ export class GracefulShutdown {
   onModuleInit(): void {
     if (this.#isAttached) return;
     this.#isAttached = true;
-    if (hasHiddenTransport(this.modules))
-      log(
-        'warn',
-        'calls to microservices are neither drained nor counted, because NestJS does not tell of its transports',
-        {
-          remedy: 'upgrade @nestjs/core and @nestjs/microservices to 11.1.4 or later',
-        },
-      );
     // A test may have replaced the registrar with a mock.
     if (this.registrar instanceof ServiceRegistrar) this.health.attachRegistrar(this.registrar);
     supervisorLink()?.attach(
@@ -169,23 +151,10 @@ export class GracefulShutdown {
     this.#hasTransport = true;
     const protocol = protocolOf(server);
     const onCall = protocol === 'grpc' ? (): void => this.activity.noteCall() : undefined;
-    trackMessages(server, this.activity.attachMessages(protocol !== undefined), this.health, onCall);
-    if (protocol === 'grpc') this.#grpcServers.push(server as GrpcServer);
-    if (protocol === undefined) {
-      const addHandler = server.addHandler.bind(server);
-      server.addHandler = (pattern: unknown, handler, ...rest) => addHandler(pattern, this.gate.hold(handler), ...rest);
-    }
-    let close = server.close.bind(server) as () => unknown;
-    const stop = prepareStop(server, this.gate);
-    if (stop !== undefined) this.#brokerStops.push(stop);
-    else if (protocol === undefined) {
-      const closeNow = close;
-      this.#customCloses.push(async () => {
-        // NestJS closes the transport again later.
-        close = () => undefined;
-        await closeNow();
-      });
-    }
+    const messages = this.activity.attachMessages(protocol !== undefined);
+    trackMessages(server, messages, this.health, onCall);
+    adaptTransport(server, this.sources, messages);
+    const close = server.close.bind(server) as () => unknown;
     // A microservice closes its server before it calls any hook, so the drain must begin here. In a hybrid application, closing the server
     // does not end the application, so no drain begins.
     server.close = async () => {
@@ -197,35 +166,24 @@ export class GracefulShutdown {
   async #drain(): Promise<void> {
     process.off('SIGTERM', this.#onSigterm);
     this.health.stopping();
-    this.gate.cancelJoins();
-    const { activity, jobs, methods, registrar } = this;
+    const { activity, consumers, jobs, methods, registrar, sources } = this;
     const { clock } = this.connection;
     const endsAtMs = clock.nowMs() + (this.options.shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS_DEFAULT);
-    // The stops count as work in progress, so the shutdown waits for them, and then for the handlers that have begun meanwhile.
-    const messages = activity.attachMessages(false);
-    for (const stop of [...this.#brokerStops, ...this.queues.stops()]) void messages.during(() => stopLogged(stop));
+    void sources.stop('queue', 'subscription');
     const work = {
       activity,
       jobs,
       state: this.health,
-      deregister: async (limitMs: number) => (registrar as Partial<ServiceRegistrar>).leave?.(limitMs),
-      // A caller that Corral cannot see keeps its connection until gRPC's GOAWAY, and NestJS would cancel its calls instead of sending that.
-      // The closing counts as a stream, because it also waits for the streams whose handlers have returned.
-      stopAccepting: () => {
-        for (const { grpcClient } of this.#grpcServers) grpcClient?.tryShutdown(messages.begin(() => true));
-      },
+      deregister: async (limitMs: number) =>
+        void (await Promise.all([(registrar as Partial<ServiceRegistrar>).leave?.(limitMs), consumers.leave()])),
+      stopAccepting: () => void sources.stop('server'),
       stopRoles: async () => (methods as Partial<ShardWorkers>).beforeApplicationShutdown?.(),
     };
     await finishWork(work, this.options, { clock, log });
-    if (this.#hasTransport) await delay(REPLY_MS);
-    if (this.#customCloses.length === 0) return;
-    const ended = Promise.all(this.#customCloses.map(stopLogged)).then(() => messages.ended());
+    const messages = activity.attachMessages(false);
+    if (this.#hasTransport || sources.has('server')) await delay(REPLY_MS);
+    if (!sources.has('closing')) return;
+    const ended = sources.stop('closing').then(() => messages.ended());
     await endsWithin(clock, Math.max(0, Math.ceil(endsAtMs - clock.nowMs())), ended);
   }
-}
-
-async function stopLogged(stop: StopConsuming): Promise<void> {
-  await stop().catch((error: unknown) => log('warn', 'failed to stop consuming', { error: messageOf(error) }));
-  // A message that has just arrived reaches its handler only after it is deserialized.
-  await nextTurn();
 }

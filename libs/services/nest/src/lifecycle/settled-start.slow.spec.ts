@@ -131,24 +131,6 @@ it('a consumer is ready and takes roles without a registration, and finishes its
   expect([sent > 0, unfinished]).toEqual([true, 0]);
 });
 
-it("closes the workers of a BullMQ queue's processors before the hooks, and the queue only after them", async () => {
-  const steps: string[] = [];
-  const queue = {
-    opts: { processors: [] },
-    close: (): void => void steps.push('queue'),
-    async onApplicationShutdown(): Promise<void> {
-      await delay(50);
-      steps.push('workers');
-      this.close();
-    },
-  };
-  const database = { onModuleDestroy: () => steps.push('hook') };
-  await create({ provide: 'BullQueue_mails', useValue: queue }, { provide: 'database', useValue: database });
-  await app.init();
-  await app.close();
-  expect(steps).toEqual(['workers', 'hook', 'workers', 'queue']);
-});
-
 it.each([
   ['true', false],
   ['consumer', true],

@@ -8,12 +8,11 @@ import { Inject, Injectable, type OnModuleDestroy, type OnModuleInit } from '@ne
 import { DiscoveryService, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import { ConfigExplorer } from '../config/config-explorer.js';
 import { ServiceHttp } from '../http/service-http.js';
-import { ConsumerGate } from '../microservices/consumer-gate.js';
-import { idleIfGuest } from '../microservices/guest-consumers.js';
-import { QueueLibraries } from '../microservices/queue-libraries.js';
 import { afterListen, hasControllerMethod, onTransportServer } from '../microservices/transport-servers.js';
 import { log } from '../nest-logging.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
+import { disconnectIfGuest } from '../sources/transports/adapt-transport.js';
+import { WorkSources } from '../sources/work-sources.js';
 import { GracefulShutdown } from './graceful-shutdown.js';
 import { ProcessHealth } from './process-health.js';
 import { hasRolesOrJobs } from './slow-start.js';
@@ -27,6 +26,8 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
   #hooks: 'not begun' | 'running' | 'ended' = 'not begun';
   /** The transports whose `listen()` has been called and has not ended. */
   readonly #connecting = new Set<object>();
+  /** An application with a transport has not settled before one listens, whatever else it consumes. */
+  #expectsTransport = false;
   #hasTransport = false;
   #isClosed = false;
   #cancelTimer: (() => void) | undefined;
@@ -39,11 +40,11 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
   @Inject(GracefulShutdown) private readonly shutdown!: GracefulShutdown;
   @Inject(ConfigExplorer) private readonly explorer!: ConfigExplorer;
   @Inject(ServiceHttp) private readonly calls!: ServiceHttp;
-  @Inject(ConsumerGate) private readonly gate!: ConsumerGate;
-  @Inject(QueueLibraries) private readonly queues!: QueueLibraries;
+  @Inject(WorkSources) private readonly sources!: WorkSources;
 
   constructor(@Inject(ModulesContainer) private readonly modules: ModulesContainer) {
     onTransportServer(modules, (server) => {
+      this.#expectsTransport = true;
       const begin = (): void => {
         this.#connecting.add(server);
         this.#cancelTimer?.();
@@ -56,18 +57,19 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
         this.shutdown.handleSigterm();
         this.#restartTimer();
       };
-      idleIfGuest(server);
+      disconnectIfGuest(server);
       afterListen(server, end, begin);
     });
   }
 
   onModuleInit(): void {
     this.#hooks = 'running';
+    this.sources.onLateConsumer(() => this.#restartTimer());
     this.#cancelTimer?.();
     this.shutdown.onStarted(() => {
       this.#hooks = 'ended';
       this.#restartTimer();
-      return this.gate.open();
+      return this.sources.open();
     });
   }
 
@@ -79,7 +81,7 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
   #restartTimer(): void {
     this.#cancelTimer?.();
     if (this.#isClosed || this.#hooks === 'running' || this.#connecting.size > 0) return;
-    if (!this.#hasTransport && !this.queues.hasWorkers) return;
+    if (!(this.#expectsTransport ? this.#hasTransport : this.sources.hasConsumers)) return;
     if (this.http.httpAdapter == null) return this.#settle();
     const quietMs = hasControllerMethod(this.modules, 'path') ? QUIET_WITH_ROUTES_MS : QUIET_MS;
     this.#cancelTimer = this.connection.clock.background.after(quietMs, () => this.#settle());
@@ -95,7 +97,7 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
     this.explorer.onModuleInit();
     (this.calls as Partial<ServiceHttp>).onModuleInit?.();
     this.health.serving();
-    void this.gate.open();
+    void this.sources.open();
     if (hasRolesOrJobs(this.discovery))
       log('warn', 'roles and jobs wait for the hooks of the application', {
         remedy: 'call app.init() or app.listen()',

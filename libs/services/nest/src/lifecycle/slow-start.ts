@@ -9,6 +9,7 @@ import { leaderMethods } from '../jobs/leader.decorator.js';
 import { log } from '../nest-logging.js';
 import { shardMethods } from '../sharding/serve-shards.decorator.js';
 import { StartGuard } from './start-guard.js';
+import { wrapHookOnce } from './wrap-hook.js';
 
 const HOOK = 'onApplicationBootstrap';
 const WARN_AFTER_MS = 10_000;
@@ -49,22 +50,11 @@ export class SlowStart implements OnModuleInit, OnModuleDestroy {
     this.#closed.abort();
   }
 
-  /** NestJS does not tell which hook it awaits, so each hook is wrapped until it is called. */
   #observe(instance: object): void {
-    const hook: unknown = Reflect.get(instance, HOOK);
-    if (typeof hook !== 'function') return;
-    const own = Reflect.getOwnPropertyDescriptor(instance, HOOK);
-    const value = async (): Promise<void> => {
-      if (own === undefined) Reflect.deleteProperty(instance, HOOK);
-      else Reflect.defineProperty(instance, HOOK, own);
+    wrapHookOnce(instance, HOOK, async (call) => {
       const name = `${(Object(instance.constructor) as { name?: string }).name}.${HOOK}`;
-      await this.#limit(name, Promise.resolve(hook.call(instance)));
-    };
-    Reflect.defineProperty(
-      instance,
-      HOOK,
-      own === undefined ? { value, configurable: true, writable: true } : { value },
-    );
+      await this.#limit(name, Promise.resolve(call()));
+    });
   }
 
   /** @throws ConfigUsageError if the hook outlasts the limit */

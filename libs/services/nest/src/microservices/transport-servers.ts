@@ -26,17 +26,33 @@ export function hasControllerMethod(modules: ModulesContainer, key: 'microservic
   });
 }
 
-/** Returns the entry for the class of an object, or for one that it extends. Classes are known by name, because `instanceof` would load their package. */
-export function byClassName<T>(object: object, entries: Readonly<Record<string, T>>): T | undefined {
-  for (let type: object | null = object.constructor; typeof type === 'function'; type = Reflect.getPrototypeOf(type)) {
-    if (Object.hasOwn(entries, type.name)) return entries[type.name];
-  }
-  return undefined;
+/** Nest's own servers, with their values of `Transport` and two methods each. A minifier renames classes, but not their members. */
+const TRANSPORTS = {
+  tcp: { id: 0, methods: ['bindHandler', 'getSocketInstance'] },
+  redis: { id: 1, methods: ['createRedisClient', 'createRetryStrategy'] },
+  nats: { id: 2, methods: ['createNatsClient', 'handleStatusUpdates'] },
+  mqtt: { id: 3, methods: ['createMqttClient', 'matchMqttPattern'] },
+  grpc: { id: 4, methods: ['createUnaryServiceMethod', 'getServiceNames'] },
+  rabbitMq: { id: 5, methods: ['setupChannel', 'parseMessageContent'] },
+  kafka: { id: 6, methods: ['assignReplyPartition', 'registerConsumerEventListeners'] },
+} as const;
+
+type TransportName = keyof typeof TRANSPORTS;
+
+/** The id alone does not decide, because a custom transport may borrow one, and an application may give one of Nest's servers its own. */
+export function transportOf(server: Server): TransportName | 'custom' {
+  const isOf = (name: TransportName): boolean => {
+    const { id, methods } = TRANSPORTS[name];
+    const has = (method: string): boolean => method in server;
+    return (server.transportId as unknown) === id ? methods.some(has) : methods.every(has);
+  };
+  return (Object.keys(TRANSPORTS) as TransportName[]).find(isOf) ?? 'custom';
 }
 
 /** The protocol of a server that listens on a port of its own. */
 export function protocolOf(server: Server): 'grpc' | 'tcp' | undefined {
-  return byClassName(server, { ServerGrpc: 'grpc', ServerTCP: 'tcp' } as const);
+  const transport = transportOf(server);
+  return transport === 'grpc' || transport === 'tcp' ? transport : undefined;
 }
 
 /** Calls the listener whenever the server has begun to listen, or has connected to its broker. NestJS has no hook for that. */

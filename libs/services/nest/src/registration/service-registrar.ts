@@ -24,9 +24,9 @@ export interface RegistrarParts extends CommonParts {
  * `DOWN` until that has passed once.
  *
  * An application is registered when its first server listens and its hooks have run. Every port is also registered under the name of its
- * protocol, and later ports are added. An application that only consumes from a broker is not registered. If another one has no server
- * within 10 s of the start, a warning says so. That happens with NestJS before 11.1.4, which does not tell a module of its microservices.
- * Call `announce` yourself then.
+ * protocol, and later ports are added. An application that only consumes from a broker is registered under
+ * [another name](services.md#sources-of-work). If any other has no server within 10 s of the start, a warning says so. Call `announce`
+ * yourself for a custom transport that listens on a port.
  *
  * @example
  * ```ts

@@ -1,11 +1,17 @@
 import type { ConfigSnapshot } from '@corral/live-config';
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { isDeepStrictEqual } from 'node:util';
 
 /** Paths may be built in a loop, so there is a limit to how many are remembered. */
 const READS_MAX = 10_000;
 
 type Read = (snapshot: ConfigSnapshot) => unknown;
+
+/** What a framework knows about the start of its application. */
+interface StartObserver {
+  /** Whether the running code reads its values anew each time, as a timer or the handler of a message does. */
+  readonly isBackgroundCode?: () => boolean;
+  readonly onEnd?: (() => void) | undefined;
+}
 
 export const covers = (outer: string, path: string): boolean => outer === '' || `${path}.`.startsWith(`${outer}.`);
 
@@ -17,17 +23,19 @@ export class StartReads {
   readonly #reads = new Map<string, Read>();
   /** The application handles changes of these paths, and of all paths below them, so they need no restart. */
   readonly #followed: Set<string>;
-  /** It has a value within `unnoted`, and in all that continues from there. */
-  readonly #exempt = new AsyncLocalStorage<true>();
+  #isUnnoted = false;
   #isOver = false;
 
-  constructor(ignored: boolean | readonly string[] = false) {
+  constructor(
+    ignored: boolean | readonly string[] = false,
+    private readonly observer: StartObserver = {},
+  ) {
     this.#followed = new Set(ignored === true ? [''] : ignored || []);
   }
 
   /** Whether a read by the running code belongs to the start. */
   get isStarting(): boolean {
-    return !this.#isOver && this.#exempt.getStore() === undefined;
+    return !this.#isOver && !this.#isUnnoted && this.observer.isBackgroundCode?.() !== true;
   }
 
   /** `read` returns what the reader of the path would have got from a snapshot. */
@@ -35,9 +43,14 @@ export class StartReads {
     if (this.isStarting && this.#reads.size < READS_MAX) this.#reads.set(path, read);
   }
 
-  /** Runs code that keeps no value, such as the handler of a message. Its reads are not recorded, even after an `await`. */
-  unnoted<T>(run: () => T): T {
-    return this.#isOver ? run() : this.#exempt.run(true, run);
+  /** Runs a synchronous read whose value nobody keeps. */
+  unnoted<T>(read: () => T): T {
+    this.#isUnnoted = true;
+    try {
+      return read();
+    } finally {
+      this.#isUnnoted = false;
+    }
   }
 
   follow(path: string): void {
@@ -50,8 +63,7 @@ export class StartReads {
 
   end(): void {
     this.#isOver = true;
-    // An enabled storage slows down every promise of the process.
-    this.#exempt.disable();
+    this.observer.onEnd?.();
   }
 
   /** Returns the paths that were read during the start, and that have another value in `snapshot` than in `running`. */

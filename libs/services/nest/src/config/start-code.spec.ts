@@ -9,6 +9,7 @@ import { Allow } from 'class-validator';
 import { setTimeout as delay } from 'node:timers/promises';
 import { TestCorral } from '../../testing/index.js';
 import { CorralModule } from '../corral.module.js';
+import { LiveConfigService } from './live-config.service.js';
 import { ConfigClass } from './typed-config.js';
 
 @ConfigClass('mail')
@@ -72,6 +73,65 @@ it.each([false, true])('a value that a handler reads at the start stays live (in
     const { copies, host, isPaused, key, mask } = app.get(Mail);
     expect([seen, host, isPaused]).toEqual([[false, 'old'], 'old', true]);
     expect([String(key), 'a1b2'.replace(mask, ''), Object.isFrozen(copies[0])]).toEqual(['ok', 'ab', true]);
+  } finally {
+    await app.close();
+    await corral.close();
+  }
+});
+
+it('keeps what a constructor, a factory or a hook reads, but not what their timers, callbacks and loops read', async () => {
+  const kept = ['constructor', 'factory', 'hook', 'main'].map((name) => `by_${name}`);
+  const live = ['timer', 'tick', 'constructorLoop', 'hookLoop'].map((name) => `by_${name}`);
+  const valuesOf = (paths: string[], value: number) => Object.fromEntries(paths.map((path) => [path, value]));
+  const read = new Set<string>();
+  const readLater = async (config: LiveConfigService, path: string): Promise<void> => {
+    await delay(5);
+    config.get(path);
+    read.add(path);
+  };
+  const untilRead = async (...paths: string[]): Promise<void> => {
+    while (!paths.every((path) => read.has(path))) await delay(5);
+  };
+  class Worker {
+    constructor(@Inject(LiveConfigService) private readonly config: LiveConfigService) {
+      config.get('by_constructor');
+      void readLater(config, 'by_constructorLoop');
+    }
+
+    onModuleInit(): void {
+      void readLater(this.config, 'by_hookLoop');
+    }
+  }
+  class Database {
+    constructor(@Inject(LiveConfigService) private readonly config: LiveConfigService) {}
+
+    async onModuleInit(): Promise<void> {
+      setTimeout(() => void readLater(this.config, 'by_timer'));
+      process.nextTick(() => void readLater(this.config, 'by_tick'));
+      await untilRead(...live);
+      await readLater(this.config, 'by_hook');
+    }
+  }
+  const useFactory = (config: LiveConfigService): Promise<void> =>
+    untilRead('by_constructorLoop').then(() => readLater(config, 'by_factory'));
+  const corral = new TestCorral();
+  await corral.publish('shop/mailer', valuesOf([...kept, ...live], 1));
+  const imports = [
+    corral.module({ config: { namespace: 'shop', application: 'mailer' } }),
+    { module: class Workers {}, providers: [Worker] },
+  ];
+  const providers = [Database, { provide: 'pool', inject: [LiveConfigService], useFactory }];
+  const app = await NestFactory.create({ module: class Root {}, imports, providers }, new FastifyAdapter(), {
+    logger: false,
+  });
+  try {
+    const config = app.get(LiveConfigService);
+    config.get('by_main');
+    await app.init();
+    await corral.publish('shop/mailer', valuesOf([...kept, ...live], 2));
+    await corral.settle();
+    const seen = Object.fromEntries([...kept, ...live].map((path) => [path, config.get(path)]));
+    expect(seen).toEqual({ ...valuesOf(kept, 1), ...valuesOf(live, 2) });
   } finally {
     await app.close();
     await corral.close();

@@ -1,0 +1,107 @@
+import { messageOf } from '@corral/primitives';
+import {
+  Connection,
+  type CorralOptions,
+  Discovery,
+  Registrar,
+  registrarParts,
+  ServerActivity,
+} from '@corral/sdk/internal';
+import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleInit } from '@nestjs/common';
+import { OPTIONS_IN_FORCE } from '../corral-options.js';
+import { ProcessHealth } from '../lifecycle/process-health.js';
+import { START_WAIT_MS_DEFAULT } from '../lifecycle/slow-start.js';
+import { log } from '../nest-logging.js';
+import { ServiceRegistrar } from '../registration/service-registrar.js';
+import { WorkSources } from './work-sources.js';
+
+/** A worker may loop for ever in `onApplicationBootstrap`, so those hooks get less time than `onModuleInit`, where migrations run. */
+const BOOTSTRAP_MS_MAX = 20_000;
+
+/**
+ * A consumer often shares its module, and so its name, with replicas that serve calls. Their callers must not be given an instance without
+ * a port, and a consumer must not count for their minimum, so consumers are a service of their own.
+ */
+const CONSUMERS_SUFFIX = '-consumers';
+
+/** Ties the sources of work to the process: to hooks that do not end, and to the instance that operators and evacuations drain. */
+@Injectable()
+export class SourceLifeCycle implements OnModuleInit, OnApplicationBootstrap {
+  #cancelTimer: (() => void) | undefined;
+  /** The registrar of a process that only consumes. */
+  #consumer: Registrar | undefined;
+  #isLeaving = false;
+
+  @Inject(Connection) private readonly connection!: Connection;
+  @Inject(Discovery) private readonly discovery!: Discovery;
+  @Inject(OPTIONS_IN_FORCE) private readonly options!: CorralOptions;
+
+  constructor(
+    @Inject(WorkSources) private readonly sources: WorkSources,
+    @Inject(ServiceRegistrar) private readonly registrar: ServiceRegistrar,
+    @Inject(ServerActivity) private readonly activity: ServerActivity,
+    @Inject(ProcessHealth) private readonly health: ProcessHealth,
+  ) {
+    sources.countIn({ inProgress: activity.attachMessages(false), outcomes: health });
+    // A test may have replaced the registrar with a mock.
+    if (registrar instanceof ServiceRegistrar) registrar.onChange(() => this.#follow());
+  }
+
+  onModuleInit(): void {
+    this.#openAfter(this.options.startWaitMsMax ?? START_WAIT_MS_DEFAULT);
+  }
+
+  onApplicationBootstrap(): void {
+    this.#openAfter(BOOTSTRAP_MS_MAX);
+  }
+
+  /** Removes the registration of a process that only consumes. */
+  async leave(): Promise<void> {
+    this.#isLeaving = true;
+    this.#cancelTimer?.();
+    await this.#consumer?.leave();
+  }
+
+  /** A hook may itself wait for a message, so the sources also begin after a time. */
+  #openAfter(waitedMs: number): void {
+    this.#cancelTimer?.();
+    if (this.sources.isOpen || waitedMs === Infinity) return;
+    this.#cancelTimer = this.connection.clock.background.after(waitedMs, () => {
+      if (this.sources.isOpen) return;
+      if (this.sources.hasConsumers) log('warn', 'taking messages before the hooks have ended', { waitedMs });
+      this.sources
+        .open()
+        .catch((error: unknown) => log('error', 'failed to begin taking work', { error: messageOf(error) }));
+    });
+  }
+
+  #follow(): void {
+    if (this.#isLeaving) return;
+    const { registrar, sources } = this;
+    if (registrar.isOnlyConsumer && sources.hasConsumers) this.#consumer ??= this.#registerConsumer();
+    // A hybrid application may listen on HTTP long after its start.
+    if (registrar.registration !== undefined && this.#consumer?.state === 'registered') void this.#consumer.leave();
+    const instance = (registrar.registration ?? this.#consumer?.registration)?.instance;
+    sources.setDrained(instance?.status === 'DRAINING');
+  }
+
+  #registerConsumer(): Registrar {
+    const { activity, connection, discovery, health } = this;
+    const { address, name, version, zone } = this.options.registerService!;
+    const service = name + CONSUMERS_SUFFIX;
+    const consumer = new Registrar(
+      // Nobody calls this instance, so its shutdown waits for no caller.
+      { name: service, id: this.registrar.instanceId!, address, version, zone, drainGraceMs: 0 },
+      registrarParts({ connection, discovery }, health.identity, activity, health.traffic, log),
+    );
+    consumer.onChange(() => this.#consumer === consumer && this.#follow());
+    consumer.register({}).catch((error: unknown) => {
+      if (this.#isLeaving) return;
+      log('warn', 'evacuations and the traffic view do not know this consumer', {
+        error: messageOf(error),
+        remedy: `let it register the service ${service}`,
+      });
+    });
+    return consumer;
+  }
+}
