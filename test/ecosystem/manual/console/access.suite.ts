@@ -79,13 +79,13 @@ export function accessSuite(stage: () => ConsoleStage): void {
         await page.getByRole('menuitem', { name: 'Sign out' }).click();
         await signIn('a-writer');
         expect([await offered(), await actions.count()]).toEqual([
-          ['Overview', 'Timeline', 'Services', 'Call map', 'Hosts', 'Configuration', 'Mesh'],
+          ['Overview', 'Timeline', 'Services', 'Call map', 'Hosts', 'Configuration', 'Flags', 'Mesh'],
           2,
         ]);
         await page.getByRole('button', { name: 'Account and settings' }).click();
         await page.getByRole('menuitem', { name: 'Sign out' }).click();
         await signIn('an-application');
-        expect(await offered()).toEqual(['Overview', 'Timeline', 'Services', 'Call map', 'Hosts', 'Configuration']);
+        expect(await offered()).toEqual(['Overview', 'Timeline', 'Services', 'Call map', 'Hosts', 'Configuration', 'Flags']);
       });
     } finally {
       proxy.closeAllConnections();

@@ -7,6 +7,7 @@ import { configurationSuite } from './configuration.suite.js';
 import { ConsoleStage } from './console-stage.js';
 import { editingSuite } from './editing.suite.js';
 import { failoverSuite } from './failover.suite.js';
+import { flagsSuite } from './flags.suite.js';
 import { keysSuite } from './keys.suite.js';
 import { meshSuite } from './mesh.suite.js';
 import { operationsSuite } from './operations.suite.js';
@@ -31,6 +32,7 @@ describeWith('the console', [needsCorral, needsChromium], () => {
   configurationSuite(() => stage);
   editingSuite(() => stage);
   keysSuite(() => stage);
+  flagsSuite(() => stage);
   operationsSuite(() => stage);
   failoverSuite(() => stage);
   meshSuite(() => stage);

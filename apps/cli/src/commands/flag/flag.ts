@@ -82,11 +82,11 @@ async function releaseStep(
   await printRelease(options, scope, result);
 }
 
-const rowOf = ({ isInherited, name, profile, split, stale, summary, usedAtMs }: ListedFlag): string[] => [
+const rowOf = ({ isInherited, name, profile, split, stale, summary, usedAtMs, value }: ListedFlag): string[] => [
   name,
   summary,
   usedAtMs === undefined ? 'none reported' : timeOf(usedAtMs),
-  describeSplit(split),
+  value === undefined ? "the program's default" : describeSplit(split),
   [isInherited && 'from the defaults', profile && `profile ${profile}`, stale && `stale: ${stale}`]
     .filter(Boolean)
     .join(', '),

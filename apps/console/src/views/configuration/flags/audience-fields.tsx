@@ -1,5 +1,6 @@
 import { Button, CloseButton, Group, Input, NumberInput, Select, Stack, TagsInput, TextInput } from '@mantine/core';
 import { mdiPlus } from '@mdi/js';
+import type { Dispatch, SetStateAction } from 'react';
 import { Icon } from '../../../common/ui/icon.js';
 import type { FlagDraft, RuleRow } from './flag-draft.js';
 
@@ -15,11 +16,12 @@ export function AudienceFields({
   onChange,
 }: {
   readonly draft: FlagDraft;
-  readonly onChange: (draft: FlagDraft) => void;
+  readonly onChange: Dispatch<SetStateAction<FlagDraft>>;
 }): React.JSX.Element {
   const { rows, share } = draft;
+  // Enter changes the values and the typed text in one event, so each change builds on the one before.
   const change = (index: number, fields: Partial<RuleRow>): void =>
-    onChange({ ...draft, rows: rows.map((row, i) => (i === index ? { ...row, ...fields } : row)) });
+    onChange((last) => ({ ...last, rows: last.rows.map((row, i) => (i === index ? { ...row, ...fields } : row)) }));
   // A rule says nothing beside a share of 100 %.
   const add = (): void =>
     onChange({
@@ -31,11 +33,11 @@ export function AudienceFields({
     <>
       <Input.Wrapper label="Rules" description="These users always get the feature while it is on">
         <Stack gap="xs" mt={6} align="stretch">
-          {rows.map(({ attribute, operator, values }, index) => (
+          {rows.map(({ attribute, operator, typed = '', values }, index) => (
             <Group key={index} gap="xs" align="flex-start">
               <TextInput
                 aria-label="Attribute"
-                placeholder="Attribute, as tenant"
+                placeholder="Attribute, such as tenant"
                 value={attribute}
                 onChange={(event) => change(index, { attribute: event.currentTarget.value })}
                 flex="1 1 150px"
@@ -51,9 +53,11 @@ export function AudienceFields({
               <Group gap={4} wrap="nowrap" flex="2 1 220px" miw={0}>
                 <TagsInput
                   aria-label="Values"
-                  placeholder={values.length === 0 ? 'Values, as acme' : ''}
+                  placeholder={values.length === 0 ? 'Values, such as acme' : ''}
                   value={[...values]}
                   onChange={(next) => change(index, { values: next })}
+                  searchValue={typed}
+                  onSearchChange={(text) => change(index, { typed: text })}
                   isDuplicate={(value, all) => all.includes(value)}
                   flex={1}
                   miw={0}

@@ -4,7 +4,11 @@ import { type ConfigValue, type FlagRule, type FlagStep, isSameRule, rulesOf, se
 /** The rules on one attribute with one operator. */
 export interface RuleRow extends Omit<FlagRule, 'value'> {
   readonly values: readonly string[];
+  /** The value that is being typed. It counts already, because nobody expects to have to press Enter. */
+  readonly typed?: string;
 }
+
+export const valuesOf = ({ typed = '', values }: RuleRow): string[] => [...new Set([...values, typed.trim()])].filter(Boolean);
 
 export interface FlagDraft {
   readonly isOn: boolean;
@@ -28,8 +32,7 @@ export function draftOf(value: ConfigValue | undefined): FlagDraft {
 }
 
 const rulesIn = ({ rows }: FlagDraft): FlagRule[] =>
-  rows.flatMap(({ attribute, operator, values }) =>
-    values.map((value) => ({ attribute: attribute.trim(), operator, value })),
+  rows.flatMap((row) => valuesOf(row).map((value) => ({ attribute: row.attribute.trim(), operator: row.operator, value })),
   );
 
 /** The step names only what the user has changed, so that it leaves alone what others change before it is released. */

@@ -6,7 +6,7 @@ import { CodeEditor } from '../../../common/editor/lazy.js';
 import { Form, openForm } from '../../../common/ui/form.js';
 import { MASK } from '../leaves.js';
 import { AudienceFields } from './audience-fields.js';
-import { draftOf, type FlagDraft, stepOf } from './flag-draft.js';
+import { draftOf, type FlagDraft, stepOf, valuesOf } from './flag-draft.js';
 import { type FlagTarget, publishFlag, valueOf } from './flag-switch.js';
 
 const TryUser = lazy(() => import('./try-user.js'));
@@ -25,8 +25,8 @@ interface Outcome {
 }
 
 function outcomeOfFields(released: ConfigValue | undefined, draft: FlagDraft): Outcome {
-  if (draft.rows.some(({ attribute, values }) => attribute.trim() === '' || values.length === 0))
-    return { fault: 'Give each rule an attribute and a value, or remove it. Enter ends a value.' };
+  if (draft.rows.some((row) => row.attribute.trim() === '' || valuesOf(row).length === 0))
+    return { fault: 'Give each rule an attribute and a value, or remove it.' };
   const step = stepOf(released, draft);
   if (Object.keys(step).length === 0) return { value: released };
   try {
