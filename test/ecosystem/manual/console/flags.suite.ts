@@ -25,6 +25,9 @@ export function flagsSuite(stage: () => ConsoleStage): void {
       await click(page, 'Edit cart');
       await page.getByLabel('Share of the other users').fill('10');
       await click(page, 'Review …');
+      // The fields survive a return from the plan.
+      await click(page, 'Close');
+      await click(page, 'Review …');
       await click(page, 'Publish');
       await row.getByText('10 % of the others').waitFor();
       await row.getByRole('switch').click();

@@ -14,7 +14,8 @@ const TryUser = lazy(() => import('./try-user.js'));
 /** Opens the form for a flag. Without one, or with one that is not defined, the form creates it. */
 export function openFlagForm(target: FlagTarget, flag?: ListedFlag): void {
   const title = flag === undefined ? 'New flag' : `Flag ${flag.name}`;
-  openForm(title, (close) => <FlagForm target={target} flag={flag} close={close} />, 'lg');
+  const kept = {};
+  openForm(title, (close) => <FlagForm target={target} flag={flag} kept={kept} close={close} />, 'lg');
 }
 
 /** What the fields ask for. There is no change while they say what is released, or have a fault. */
@@ -51,21 +52,23 @@ const jsonOf = (value: ConfigValue | undefined): string => JSON.stringify(value 
 interface FlagFormProps {
   readonly target: FlagTarget;
   readonly flag: ListedFlag | undefined;
+  /** The plan replaces this form while it is open. The fields are kept here, so that nothing is lost if the user turns back. */
+  readonly kept: { name?: string; draft?: FlagDraft; json?: string | undefined };
   readonly close: () => void;
 }
 
-function FlagForm({ target, flag, close }: FlagFormProps): React.JSX.Element {
+function FlagForm({ target, flag, kept, close }: FlagFormProps): React.JSX.Element {
   const released = valueOf(flag);
   const settings = settingsOf(released ?? false);
-  const [name, setName] = useState(flag?.name ?? '');
-  const [draft, setDraft] = useState(() => draftOf(released));
-  const [json, setJson] = useState(settings === undefined ? jsonOf(released) : undefined);
+  const [name, setName] = useState(kept.name ?? flag?.name ?? '');
+  const [draft, setDraft] = useState(() => kept.draft ?? draftOf(released));
+  const [json, setJson] = useState(kept.json ?? (settings === undefined ? jsonOf(released) : undefined));
   if (released === MASK) return <Text size="sm">This flag is encrypted. Edit its document under Configuration.</Text>;
   const { change, fault, value } =
     json === undefined ? outcomeOfFields(released, draft) : outcomeOfJson(released, json);
   const isBadName = /[."[\]\s]/u.test(name) && flag === undefined;
   const publish = (edit: Omit<KeyEdit, 'name'>): void => {
-    // The form stays below the plan, so that nothing is lost if the user turns back.
+    Object.assign(kept, { name, draft, json });
     const onDone = (): void => {
       close();
       target.onDone();
