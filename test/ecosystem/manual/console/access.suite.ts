@@ -85,7 +85,15 @@ export function accessSuite(stage: () => ConsoleStage): void {
         await page.getByRole('button', { name: 'Account and settings' }).click();
         await page.getByRole('menuitem', { name: 'Sign out' }).click();
         await signIn('an-application');
-        expect(await offered()).toEqual(['Overview', 'Timeline', 'Services', 'Call map', 'Hosts', 'Configuration', 'Flags']);
+        expect(await offered()).toEqual([
+          'Overview',
+          'Timeline',
+          'Services',
+          'Call map',
+          'Hosts',
+          'Configuration',
+          'Flags',
+        ]);
       });
     } finally {
       proxy.closeAllConnections();

@@ -6,6 +6,7 @@ import { Empty } from '../../common/ui/empty.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { PendingApprovals } from '../configuration/approvals/pending-approvals.js';
+import { ScheduledChanges } from '../configuration/approvals/scheduled-changes.js';
 import { FlagList } from '../configuration/flags/flag-list.js';
 import { LastRollout, Rollout } from '../configuration/rollout/rollout.js';
 import { APPLICATION, DEFAULTS, nameOf, type Scope } from '../configuration/scope.js';
@@ -66,6 +67,7 @@ function ApplicationFlags({ scope }: { readonly scope: Scope }): React.JSX.Eleme
   return (
     <>
       <PendingApprovals {...scope} />
+      <ScheduledChanges scope={scope} />
       {status?.rollout && <Rollout scope={scope} rollout={status.rollout} />}
       {status && <LastRollout status={status} />}
       <FlagList scope={scope} revision={`${status?.release} ${status?.rollout?.release}`} />

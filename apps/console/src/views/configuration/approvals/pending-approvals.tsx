@@ -26,9 +26,11 @@ export function PendingApprovals({
   readonly namespace: string;
   readonly application?: string;
 }): React.JSX.Element | null {
+  // A role on one application does not cover the proposals of its namespace.
   const { data } = useAnswer('/v1/config/namespaces/{namespace}/approvals', {
     path: { namespace },
     refreshMs: REFRESH_MS,
+    isEnabled: useMay()('viewer', { namespace }),
   });
   const nowMs = useNowMs();
   const shown = (data?.approvals ?? []).filter(

@@ -8,7 +8,8 @@ export interface RuleRow extends Omit<FlagRule, 'value'> {
   readonly typed?: string;
 }
 
-export const valuesOf = ({ typed = '', values }: RuleRow): string[] => [...new Set([...values, typed.trim()])].filter(Boolean);
+export const valuesOf = ({ typed = '', values }: RuleRow): string[] =>
+  [...new Set([...values, typed.trim()])].filter(Boolean);
 
 export interface FlagDraft {
   readonly isOn: boolean;
@@ -32,7 +33,8 @@ export function draftOf(value: ConfigValue | undefined): FlagDraft {
 }
 
 const rulesIn = ({ rows }: FlagDraft): FlagRule[] =>
-  rows.flatMap((row) => valuesOf(row).map((value) => ({ attribute: row.attribute.trim(), operator: row.operator, value })),
+  rows.flatMap((row) =>
+    valuesOf(row).map((value) => ({ attribute: row.attribute.trim(), operator: row.operator, value })),
   );
 
 /** The step names only what the user has changed, so that it leaves alone what others change before it is released. */
