@@ -4,10 +4,11 @@ import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import {
   CLUSTER_ROW_NAME,
-  ENSEMBLE_ROW_NAMES,
   DEFAULT_FAILOVER_ROW_NAME,
+  ENSEMBLE_ROW_NAMES,
   FAILOVER_ROW_NAME,
   FLEET_ROW_NAME,
+  LANES_ROW_NAME,
   LEASES_ROW_NAME,
   LOAD_ELECTIONS_ROW_NAME,
   MILLION_ROW_NAME,
@@ -19,8 +20,8 @@ import {
   ROW_GROUPS,
   ROW_NAMES,
   RUN_ROW_NAME,
-  UPSTREAM_ROW_NAME,
   SILENT_LEADER_ROW_NAME,
+  UPSTREAM_ROW_NAME,
   WAITS_ROW_NAME,
 } from './rows.js';
 import type { ServerKind } from './servers.js';
@@ -108,7 +109,7 @@ export const USAGE = `npm run bench -- [options]
 ${Object.entries(ROW_GROUPS)
   .map(([group, rows]) => `                       ${group.padEnd(9)} ${rows.join(' ')}`)
   .join('\n')}
-                       only if named: ${RUN_ROW_NAME} ${UPSTREAM_ROW_NAME} ${WAITS_ROW_NAME} ${FAILOVER_ROW_NAME} ${DEFAULT_FAILOVER_ROW_NAME} ${FLEET_ROW_NAME} ${PROCESSES_ROW_NAME} ${CLUSTER_ROW_NAME} ${SILENT_LEADER_ROW_NAME} ${LOAD_ELECTIONS_ROW_NAME}
+                       only if named: ${RUN_ROW_NAME} ${UPSTREAM_ROW_NAME} ${LANES_ROW_NAME} ${WAITS_ROW_NAME} ${FAILOVER_ROW_NAME} ${DEFAULT_FAILOVER_ROW_NAME} ${FLEET_ROW_NAME} ${PROCESSES_ROW_NAME} ${CLUSTER_ROW_NAME} ${SILENT_LEADER_ROW_NAME} ${LOAD_ELECTIONS_ROW_NAME}
                        ${PEERS_GROUP_NAME.padEnd(9)} ${PEERS_ROW_NAMES.join(' ')} (only if named)
   --server KIND      corral, apache or both (default both)
   --systems A[,B]    the servers of "${PEERS_GROUP_NAME}": ${PEER_SYSTEMS.join(', ')} (default all); without corral, "${FLEET_ROW_NAME}" skips this build
@@ -228,6 +229,7 @@ function rowsOf(only: string | undefined, members: 1 | 3): string[] {
           ...PEERS_ROW_NAMES,
           RUN_ROW_NAME,
           UPSTREAM_ROW_NAME,
+          LANES_ROW_NAME,
           WAITS_ROW_NAME,
           FAILOVER_ROW_NAME,
           DEFAULT_FAILOVER_ROW_NAME,

@@ -255,6 +255,7 @@ export const KEYS_ROW_NAME = 'keys';
 /** `corral run` beside consul-template. */
 export const RUN_ROW_NAME = 'run';
 export const UPSTREAM_ROW_NAME = 'upstream';
+export const LANES_ROW_NAME = 'lanes';
 export const WAITS_ROW_NAME = 'waits';
 export const RUN_GOALS = {
   render: { kind: 'ratio-at-most', bound: 0.8 },

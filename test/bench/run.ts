@@ -12,6 +12,7 @@ import {
   CATCH_UP_GOAL,
   CATCH_UP_ROW_NAME,
   CLIENT_ROW_NAME,
+  CLUSTER_ROW_NAME,
   DEFAULT_FAILOVER_ROW_NAME,
   DEMO_ROW_NAME,
   DRAIN_ROW_NAME,
@@ -21,28 +22,28 @@ import {
   FLEET_ROW_NAME,
   type Goal,
   GROWTH_ROW_NAME,
+  KEY_SEARCH_ROW_NAME,
   KEYS_ROW_NAME,
+  LANES_ROW_NAME,
   LEASES_ROW_NAME,
   LOAD_ROWS,
   LOCKS_ROW_NAME,
   MILLION_ROW_NAME,
   NEST_ROW_NAME,
   OVERLOAD_ROW_NAME,
-  KEY_SEARCH_ROW_NAME,
   PLAN_ROW_NAME,
-  CLUSTER_ROW_NAME,
   PROCESSES_ROW_NAME,
   REGIONS_ROW_NAME,
   REGISTRY_ROW_NAME,
   RELEASE_ROW_NAME,
   REST_ROW_NAME,
   RUN_ROW_NAME,
-  UPSTREAM_ROW_NAME,
   SHARDING_ROW_NAME,
   STALLS_ROW_NAME,
   START_ROW_NAME,
   TLS_ROW_NAMES,
   TLS_ROWS,
+  UPSTREAM_ROW_NAME,
   WAITS_ROW_NAME,
   XDS_ROW_NAME,
 } from './rows.js';
@@ -53,6 +54,7 @@ import { measureDemo } from './run-demo.js';
 import { measureDrain } from './run-drain.js';
 import { measureCatchUp, measureFailover } from './run-ensemble.js';
 import { measureKeys } from './run-keys.js';
+import { measureLanes } from './run-lanes.js';
 import { measureLeader } from './run-leader.js';
 import { measureLeases } from './run-leases.js';
 import { measureLoad } from './run-load.js';
@@ -112,6 +114,7 @@ async function measureAll(options: BenchOptions, progress: (line: string) => voi
     if (options.rows.includes(STALLS_ROW_NAME)) figures.push(...(await measureStalls(options, progress)));
     if (options.rows.includes(GROWTH_ROW_NAME)) figures.push(...(await measureGrowth(options, progress)));
     if (options.rows.includes(RUN_ROW_NAME)) figures.push(...(await measureTemplates(options, progress)));
+    if (options.rows.includes(LANES_ROW_NAME)) figures.push(...(await measureLanes(options)));
     if (options.rows.includes(UPSTREAM_ROW_NAME)) figures.push(...(await measureUpstream(options, progress)));
     if (options.rows.includes(WAITS_ROW_NAME)) figures.push(...(await measureWaits(options, progress)));
     if (options.rows.includes(DEMO_ROW_NAME)) figures.push(...(await measureDemo(progress)));

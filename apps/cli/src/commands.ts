@@ -25,6 +25,7 @@ const EVERYDAY: readonly Row[] = [
 ];
 
 const WORK: readonly Row[] = [
+  ['lane', 'list, open and end previews of services', async () => (await import('./commands/lane/lane.js')).lane],
   [
     'failover',
     'run, inspect and switch failover groups',

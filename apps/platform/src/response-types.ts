@@ -30,6 +30,9 @@ declare module './transport/http/openapi/response.decorators.js' {
     ApprovalList: api.ApprovalList;
     AuthorityStatus: identity.AuthorityStatus;
     CallGraph: registry.CallGraph;
+    LaneList: api.LaneList;
+    LaneMember: registry.LaneMember;
+    RemovedLane: api.RemovedLane;
     DrainReport: registry.DrainReport;
     Evacuation: api.Evacuation;
     EvacuationList: api.EvacuationList;

@@ -59,8 +59,8 @@ async function startReplicas(service: string, count: number, variables: object =
 }
 
 /** Lets the storefront call a URL. Resolves with the body, and rejects if the call has failed. */
-async function call(url: string, method = 'GET'): Promise<string> {
-  const response = await fetch(`${storefront.url}/call?url=${encodeURIComponent(url)}`, { method });
+async function call(url: string, method = 'GET', headers = {}): Promise<string> {
+  const response = await fetch(`${storefront.url}/call?url=${encodeURIComponent(url)}`, { method, headers });
   const text = await response.text();
   if (!response.ok) throw new Error(`${method} ${url}: ${response.status} ${text}`);
   return text;
@@ -131,6 +131,23 @@ function pricingSuite(): void {
     const reached = replicas.filter((replica) => replica.process.output.includes('must not be greater than 90'));
     expect(reached).toHaveLength(1);
     expect(await prices()).toEqual(Array(3).fill('{"tea":5}'));
+  });
+
+  it('has a preview that only the requests of its lane reach, with the values of that lane', async () => {
+    expect(await corral('config set shop/pricing discount.percent=80 --profile pr-42')).toMatchObject({ code: 0 });
+    const [PORT] = (await takeFreePorts(PORTS, 1)).map(String);
+    const environment = { CORRAL_URL: server.url, CORRAL_LANE: 'pr-42', PORT };
+    const preview = new TestProcess(process.execPath, ['dist/pricing.js'], { cwd: join(home, 'shop'), environment });
+    ends.push(() => preview.kill());
+    const priceInLane = async (): Promise<number> => {
+      const text = await call('http://pricing/price', 'GET', { baggage: 'corral-lane=pr-42' });
+      return Math.round((JSON.parse(text) as { tea: number }).tea);
+    };
+    await until('the preview answers', priceInLane, (price) => price === 2);
+    const ordinary = await Promise.all(Array.from({ length: 8 }, () => call('http://pricing/price')));
+    expect(ordinary).toEqual(Array(8).fill('{"tea":5}'));
+    await preview.stop();
+    await until('the lane falls back', priceInLane, (price) => price === 5);
   });
 
   it('fails no call while a replica shuts down', async () => {

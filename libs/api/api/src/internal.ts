@@ -65,6 +65,7 @@ export {
   encodeLeaseRecord,
   indexOf,
   isLeaseId,
+  LANE_LEASE_PREFIX,
   leaseOf,
   type LeaseRecord,
   outcomeOf,

@@ -435,6 +435,8 @@ export interface paths {
   readonly '/v1/registry/services/{service}/instances/{id}/confirmations': {
     readonly get: { readonly 200: components['schemas']['DrainReport'] };
   };
+  readonly '/v1/registry/lanes': { readonly get: { readonly 200: components['schemas']['LaneList'] } };
+  readonly '/v1/registry/lanes/{lane}': { readonly delete: { readonly 200: components['schemas']['RemovedLane'] } };
   readonly '/v1/registry/services/{service}/static-instances/{id}': {
     readonly put: {
       readonly body: components['schemas']['StaticInstanceDto'];
@@ -1712,6 +1714,7 @@ export interface components {
       readonly namespace?: string;
       readonly section?: string;
       readonly services?: string;
+      readonly lanes?: string;
       readonly locks?: string;
       readonly failover?: string;
       readonly sharding?: string;
@@ -1843,6 +1846,18 @@ export interface components {
       readonly edges: readonly { readonly from?: string; readonly to: string; readonly callers: number }[];
       readonly gaps: readonly string[];
     };
+    readonly LaneList: { readonly members: readonly components['schemas']['LaneMember'][] };
+    readonly LaneMember: {
+      readonly lane: string;
+      readonly service: string;
+      readonly id: string;
+      readonly state: 'serving' | 'not-serving' | 'missing';
+      readonly reason?: string;
+      readonly address: string;
+      readonly port?: number;
+      readonly sinceMs: number;
+    };
+    readonly RemovedLane: { readonly services: readonly string[] };
     readonly DrainReport: {
       readonly confirmed: number;
       readonly proxies: number;
@@ -1916,6 +1931,7 @@ export interface components {
         readonly namespace?: string;
         readonly section?: string;
         readonly services?: string;
+        readonly lanes?: string;
         readonly locks?: string;
         readonly failover?: string;
         readonly sharding?: string;
@@ -2515,6 +2531,7 @@ export interface components {
         readonly namespace?: string;
         readonly section?: string;
         readonly services?: string;
+        readonly lanes?: string;
         readonly locks?: string;
         readonly failover?: string;
         readonly sharding?: string;

@@ -141,6 +141,10 @@ export {
   NO_VERDICT,
   tryInstances,
 } from './pool/try-instances.js';
+export * from './lanes/baggage.js';
+export * from './lanes/current-lane.js';
+export * from './lanes/lane-pool.js';
+export * from './lanes/stored-lanes.js';
 export { type DrainDependencies, drainRegistration, withOwnStatus } from './registration/drain-registration.js';
 export { drainedPlaceIn, isEvacuated } from './registration/evacuated.js';
 export { newInstance, specOf } from './registration/new-instance.js';

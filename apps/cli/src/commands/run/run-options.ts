@@ -1,4 +1,5 @@
 import { lastKnownLookup } from '@corral/client/internal';
+import { placeInLane } from '@corral/primitives';
 import type { Probe } from '@corral/probes';
 import { defaultProcessName, withConfigScope } from '@corral/recipes/internal';
 import {
@@ -13,7 +14,7 @@ import {
   runsGunicorn,
   type Timing,
 } from '@corral/run';
-import { profilesOfEnvironment } from '@corral/sdk/internal';
+import { ownLane, profilesOfEnvironment } from '@corral/sdk/internal';
 import { isGuest } from '@corral/sdk/internal';
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -80,14 +81,16 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
   const config = configOf(flags, id);
   const metadata = { ...(region !== undefined && { region }), ...pairsOf('--metadata', flags.metadata) };
   const isCheckedByTcp = (flags.checkCommand ?? flags.check ?? 'tcp') === 'tcp';
+  const lane = ownLane();
+  const instance =
+    service === undefined
+      ? undefined
+      : withConfigScope({ service, id, address: place.address, metadata, ...Object.fromEntries(details) }, config);
   return {
     command,
     region,
     caller: { name: id, host: place.host, service },
-    instance:
-      service === undefined || isGuest()
-        ? undefined
-        : withConfigScope({ service, id, address: place.address, metadata, ...Object.fromEntries(details) }, config),
+    instance: lane === undefined ? (isGuest() ? undefined : instance) : instance && placeInLane(instance, lane),
     check: checkOf(flags, place.address),
     // gunicorn opens its port before its workers load the application, and keeps it open while they are replaced.
     loadCheck:
@@ -108,6 +111,7 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
     stopSignal: flags.stopSignal === undefined ? undefined : signalOf('--stop-signal', flags.stopSignal),
     once: flags.once === true,
     isGuest: isGuest(),
+    lane,
     localCopy: flags.localCopy,
     timing: timingOf(flags),
   };

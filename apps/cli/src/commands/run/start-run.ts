@@ -37,7 +37,9 @@ async function runWith(flags: RunFlags, urls: readonly string[] | undefined, set
   const upstreams = upstreamsOf(flags);
   const host = hostOf(flags);
   const logger = hostLogger(host, 'run');
-  if (settings.isGuest === true)
+  const { lane } = settings;
+  if (lane !== undefined) logger('info', 'running in a lane: this program gets only its requests', { lane });
+  else if (settings.isGuest === true)
     logger('info', 'running as a guest: this program does not register or become a canary');
   const isDirect = urls === undefined;
   // A platform has its own keys, but a local copy may have come from the ensemble.

@@ -29,6 +29,7 @@ export type GroupChange = Schemas['ChangeGroupDto'];
 export type HoldersState = Schemas['HoldersState'];
 export type HostList = Schemas['HostList'];
 export type HostView = Schemas['HostList']['hosts'][number];
+export type LaneMember = Schemas['LaneList']['members'][number];
 export type InstanceChange = Schemas['OperatorChangeDto'];
 export type InstanceEvent = Schemas['InstanceEvents']['events'][number];
 export type IssuedToken = Schemas['IssuedToken'];

@@ -3,7 +3,9 @@ import { Link } from 'wouter';
 import { path } from '../../common/api/request.js';
 import { CONDITION_COLORS, type ServiceStatus } from '../../common/registry/summary.js';
 import { describeRate, describeShare, useTraffic } from '../../common/registry/traffic.js';
+import { useLanes } from '../../common/registry/use-registry.js';
 import { toView } from '../../common/ui/to-view.js';
+import { countOf } from '../../common/ui/words.js';
 import { type Call, layersOf } from './call-layers.js';
 import classes from './call-map.module.css';
 
@@ -36,6 +38,7 @@ export function CallMap({ calls, focus, services, statuses }: CallMapProps): Rea
     (a, b) => Number(b === focus) - Number(a === focus),
   );
   const traffic = useTraffic(callers.slice(0, CALLERS_MAX));
+  const members = useLanes();
   return (
     <div ref={ref} className={classes['map']} style={{ height }}>
       <svg aria-hidden>
@@ -66,17 +69,21 @@ export function CallMap({ calls, focus, services, statuses }: CallMapProps): Rea
       })}
       {[...points].map(([service, { x, y }]) => {
         const { color, text } = lookOf(statuses.get(service));
+        const lanes = [...new Set(members.flatMap((each) => (each.service === service ? each.lane : [])))];
         const box = { left: x - BOX.width / 2, top: y, width: BOX.width, height: BOX.height };
         return (
           <Link
             key={service}
             href={toView(path`/services/${service}`)}
-            title={`${service}: ${text}`}
+            title={`${service}: ${text}${lanes.length === 0 ? '' : `; lanes: ${lanes.join(', ')}`}`}
             data-focus={service === focus}
             style={{ ...box, borderColor: `var(--mantine-color-${color}-filled)` }}
           >
             <b>{service}</b>
-            <span>{text}</span>
+            <span>
+              {text}
+              {lanes.length > 0 && ` · ${countOf(lanes.length, 'lane')}`}
+            </span>
           </Link>
         );
       })}

@@ -24,6 +24,7 @@ import { HealthCard } from './health-card.js';
 import { InstanceDetails } from './instance-details.js';
 import { InstanceTable } from './instance-table.js';
 import { foldInstances } from './instances.js';
+import { PreviewsCard } from './previews-card.js';
 import { TimeLine } from './time-line.js';
 import { TrafficCard } from './traffic-card.js';
 import { type ServiceConfiguration, useConfiguration } from './use-configuration.js';
@@ -61,6 +62,7 @@ export function ServicePage({ service }: { readonly service: string }): React.JS
       <SimpleGrid cols={{ base: 1, md: 2 }}>
         <EventsCard service={service} />
         <Stack>
+          <PreviewsCard service={service} />
           <DependenciesCard service={service} />
           <CallersCard service={service} />
           <ConfigurationCard {...configuration} />

@@ -208,7 +208,7 @@ function GrantFields({
       />
       <NativeSelect
         label="Scope"
-        data={[...SCOPES, EVERYTHING]}
+        data={[...SCOPES, 'lanes', EVERYTHING]}
         value={row.scope}
         onChange={({ target }) => onChange({ ...row, scope: target.value })}
       />

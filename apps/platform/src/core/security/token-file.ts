@@ -30,6 +30,7 @@ const SECTION = /^(?!\.)[^\s*\p{Cc}]{1,256}(?<!\.)$/u;
 const PARTS: Readonly<Record<string, Pick<RegExp, 'test'>>> = {
   namespace: { test: (scope) => scope.split('/').every((name, at) => at < 2 && NAME_PATTERN.test(name)) },
   services: PREFIX,
+  lanes: PREFIX,
   locks: PREFIX,
   failover: PREFIX,
   sharding: PREFIX,

@@ -1,8 +1,8 @@
 import type { Client } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
-import type { Logger } from '@corral/primitives';
+import { isLanesService, type Logger } from '@corral/primitives';
 import { type CallEdge, isServing } from '@corral/registry';
-import type { Layout } from '@corral/registry/internal';
+import { type Layout } from '@corral/registry/internal';
 import type { AllServices } from '@corral/serving';
 
 /** A scrape must not wait long for an ensemble that does not answer. */
@@ -53,6 +53,7 @@ export class UnservedServices {
     const { client, layout, ownEdges, services } = this.sources;
     const call = { timeoutMs: READ_MS_MAX };
     const isUnserved = (service: string): boolean => {
+      if (isLanesService(service)) return false;
       const view = services.get(service);
       return view === undefined || (view.isReady && !view.instances.some(isServing));
     };

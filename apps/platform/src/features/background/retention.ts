@@ -9,6 +9,7 @@ import { deleteEndedGroup, layoutOf } from '@corral/failover/internal';
 import { describeError, type Logger } from '@corral/primitives';
 import { deleteIdleTree, JOBS_PATH } from '@corral/recipes/internal';
 import type { Registry } from '@corral/registry';
+import { removeUnusedLanes } from '@corral/registry/internal';
 import { keepTrying } from '@corral/timing';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
 import type { StoredTokens } from '../../core/security/stored-tokens.js';
@@ -42,6 +43,7 @@ export class Retention {
       if (!(await this.ensemble.isClockConfirmed())) return;
       await Promise.all([
         this.#deleteServiceState(nowMs, signal),
+        removeUnusedLanes(this.ensemble.client, this.registry, nowMs, { signal }),
         this.#deleteJobs(nowMs, signal),
         this.#deleteGroups(nowMs, signal),
         this.tokens?.deleteExpired(nowMs, signal),
@@ -57,7 +59,10 @@ export class Retention {
   async #deleteServiceState(nowMs: number, signal: AbortSignal): Promise<void> {
     const { layout, preserveMs } = this.registry;
     const sinceMs = nowMs - Math.max(DAY_MS, preserveMs);
-    const present = new Set(await this.#children(layout.root, signal));
+    const present = new Set([
+      ...(await this.#children(layout.root, signal)),
+      ...(await this.#children(layout.lanes, signal)),
+    ]);
     for (const parent of SERVICE_STATE.map((name) => `${layout.stateRoot}/${name}`)) {
       for (const service of await this.#children(parent, signal))
         if (!present.has(service))

@@ -1,5 +1,6 @@
 import { type GoneInstance, type HeartbeatsReport, type LeaseView, ProblemError } from '@corral/api';
 import { Journal, type LeaseOperations, LEASES, type RegisterDto, type UpdateInstanceDto } from '@corral/api/internal';
+import { isLanesService } from '@corral/primitives';
 import { type Lease, LeaseNotFoundError, Registry, type ServiceInstance } from '@corral/registry';
 import { hasChecks } from '@corral/registry/internal';
 import { type GrantOptions, LeaseKeeper, ownerOf, type RegistrationRef } from '@corral/serving';
@@ -45,7 +46,7 @@ export class InstanceLeases extends ApiService<LeaseOperations> {
       // A process's report of its activity or its readiness is not journaled, because it would pass for an operator's change.
       const isOwnStatus =
         leaseId !== undefined && patch.status !== undefined && lease.instance.incarnation !== undefined;
-      if (Object.keys(patch).join() !== 'drain' && !isOwnStatus)
+      if (Object.keys(patch).join() !== 'drain' && !isOwnStatus && !isLanesService(service))
         this.journal.record({ kind: 'service', name: service, text: `changed instance ${id}` }, actor.name);
       return viewOf(lease);
     },

@@ -8,9 +8,10 @@ import {
   reportingInstance,
   theService,
 } from '@corral/api/internal';
+import { lanesServiceOf } from '@corral/primitives';
 import { type CallGraph, Registry } from '@corral/registry';
 import { readServices } from '@corral/registry/internal';
-import { CheckReports, isOfferedAt, readable } from '@corral/serving';
+import { authorize, CheckReports, isOfferedAt, readable } from '@corral/serving';
 import { unlessAborted } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
@@ -62,6 +63,18 @@ export class RegistryService extends ApiService<RegistryOperations> {
       callGraph: async (_request, { call }) => {
         const { edges, gaps } = await this.#sharedGraph();
         return { edges: readable(call.caller, edges, ({ to }) => theService({ service: to })), gaps };
+      },
+      lanes: async (request, served) => {
+        const { members } = await direct.lanes(request, served);
+        return {
+          members: readable(served.call.caller, members, ({ service }) =>
+            theService({ service: lanesServiceOf(service) }),
+          ),
+        };
+      },
+      removeLane: (request, served) => {
+        const check = (service: string): void => authorize(served.call.caller, 'writer', theService({ service }));
+        return registryOperations({ client: ensemble.client, journal }, registry, check).removeLane(request, served);
       },
       registerStatic: async (spec, served) => {
         if (!hasHiddenHeaders(spec)) return direct.registerStatic(spec, served);

@@ -32,6 +32,9 @@ export class GrantDto {
   @TextField({ description: 'A service, a prefix such as shop-, or * for all', ...SCOPE })
   readonly services?: string;
 
+  @TextField({ description: 'Like services, but only for their lanes', ...SCOPE })
+  readonly lanes?: string;
+
   @TextField({ description: 'A lock, semaphore or election, a prefix such as pricing., or * for all', ...SCOPE })
   readonly locks?: string;
 

@@ -1,3 +1,5 @@
+import { isLanesService, ordinaryServiceOf } from '@corral/primitives';
+
 /** What a request is about. A token needs the role of an operation on its subject. */
 export type Subject =
   /** Without an application, the request is about the whole namespace or its defaults. */
@@ -5,6 +7,8 @@ export type Subject =
   /** A grant on any one application of the namespace covers this subject too. */
   | { readonly kind: 'neighbour'; readonly namespace: string }
   | { readonly kind: 'service'; readonly service: string }
+  /** The lanes of a service. A grant on the service covers them too. */
+  | { readonly kind: 'lanes'; readonly service: string }
   /** A lock, a semaphore or an election. */
   | { readonly kind: 'lock'; readonly lock: string }
   | { readonly kind: 'failover-group'; readonly group: string }
@@ -31,7 +35,8 @@ export const theNeighbour = ({ namespace }: { readonly namespace: string }): Sub
   namespace,
 });
 
-export const theService = ({ service }: { readonly service: string }): Subject => ({ kind: 'service', service });
+export const theService = ({ service }: { readonly service: string }): Subject =>
+  isLanesService(service) ? { kind: 'lanes', service: ordinaryServiceOf(service) } : { kind: 'service', service };
 
 export const theLock = ({ name }: { readonly name: string }): Subject => ({ kind: 'lock', lock: name });
 

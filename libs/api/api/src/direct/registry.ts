@@ -1,4 +1,5 @@
 import type { Client } from '@corral/client';
+import { isLanesService, ordinaryServiceOf } from '@corral/primitives';
 import {
   InstanceExistsError,
   InvalidInstanceError,
@@ -10,7 +11,7 @@ import {
   type RegistryOptions,
   type ServiceInstance,
 } from '@corral/registry';
-import { type LocalCaller, PLAIN_WATCH, takesWork } from '@corral/registry/internal';
+import { type LocalCaller, PLAIN_WATCH, readClaims, readLanes, takesWork } from '@corral/registry/internal';
 import { inBatches, unlessAborted } from '@corral/timing';
 import { validateInput } from '../contract/input/validate-input.js';
 import { invalidField, ProblemError } from '../contract/problem.js';
@@ -54,13 +55,16 @@ export function countsOf(
   return { services };
 }
 
+/** `checkRemoval` gets each hidden service of a lane before any is changed, and throws to refuse its removal. */
 export function registryOperations(
   { client, journal }: DirectParts,
   registry: Registry,
+  checkRemoval: (hiddenService: string) => void = () => undefined,
 ): Implementation<RegistryOperations> {
   /** Records a change in the journal, and waits until later reads show it. A failed wait is ignored, because the change has been made. */
   const changed = async ({ id, service }: InstanceRef, { actor, signal }: DirectCall, verb: string): Promise<void> => {
-    journal.record({ kind: 'service', name: service, text: `${verb} static instance ${id}` }, actor.name);
+    if (!isLanesService(service))
+      journal.record({ kind: 'service', name: service, text: `${verb} static instance ${id}` }, actor.name);
     await unlessAborted(registry.caughtUp(service, id), signal).catch(() => undefined);
   };
   return {
@@ -78,6 +82,16 @@ export function registryOperations(
       // The instance must exist. No caller uses a mistyped id, so all callers would confirm its drain.
       await reportingInstance(client, registry, { id, service }, signal);
       return registry.surveys.confirmations(service, [id], { signal });
+    },
+    lanes: async (_request, { signal }) => ({ members: await readLanes(client, registry, { signal }) }),
+    removeLane: async ({ lane }, { actor, signal }) => {
+      const claims = await readClaims(client, registry, lane, { signal });
+      const hidden = [...new Set(claims.map(({ service }) => service))];
+      for (const service of hidden) checkRemoval(service);
+      for (const { id, service } of claims) await registry.deregisterStatic(service, id, { signal });
+      const services = hidden.map(ordinaryServiceOf).sort();
+      for (const name of services) journal.record({ kind: 'service', name, text: `removed lane ${lane}` }, actor.name);
+      return { services };
     },
     registerStatic: async (spec, call) => {
       const instance = await registry.registerStatic(spec, { signal: call.signal });

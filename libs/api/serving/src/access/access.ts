@@ -30,6 +30,8 @@ export interface Grant {
   readonly section?: string | undefined;
   /** A service, a prefix such as `shop-`, or `*` for all. */
   readonly services?: string | undefined;
+  /** Like `services`, but only for the lanes of those services, so that a preview cannot take their ordinary calls. */
+  readonly lanes?: string | undefined;
   /** A lock, semaphore or election, a prefix such as `pricing.`, or `*` for all. */
   readonly locks?: string | undefined;
   /** A failover group, a prefix such as `shop-`, or `*` for all. */
@@ -57,7 +59,7 @@ export const EVERYTHING = {
   locks: '*',
   failover: '*',
   sharding: '*',
-} as const satisfies Required<Omit<Grant, 'section'>>;
+} as const satisfies Required<Omit<Grant, 'lanes' | 'section'>>;
 
 /** The identity of every caller while authentication is off. */
 export const ANONYMOUS: Caller = { name: 'anonymous', grants: [EVERYTHING] };
@@ -115,7 +117,7 @@ function hasAllOf({ grants }: Caller, role: Role, part: (typeof PARTS)[number]):
 }
 
 function covers(
-  { failover, locks, namespace, services, sharding }: Grant,
+  { failover, lanes, locks, namespace, services, sharding }: Grant,
   subject: Exclude<Subject, { kind: 'everything' }>,
 ): boolean {
   switch (subject.kind) {
@@ -126,6 +128,8 @@ function covers(
       return namespace === '*' || namespace?.split('/')[0] === subject.namespace;
     case 'service':
       return coversName(services, subject.service);
+    case 'lanes':
+      return coversName(services, subject.service) || coversName(lanes, subject.service);
     case 'lock':
       return coversName(locks, subject.lock);
     case 'failover-group':

@@ -52,6 +52,8 @@ function smallestScopeOf(subject: Subject): string | undefined {
       return `namespace=${subject.namespace}`;
     case 'service':
       return `services=${subject.service}`;
+    case 'lanes':
+      return `lanes=${subject.service}`;
     case 'lock':
       return `locks=${subject.lock}`;
     case 'failover-group':
@@ -72,6 +74,8 @@ function describe(subject: Subject): string {
       return `namespace "${subject.namespace}"`;
     case 'service':
       return `service "${subject.service}"`;
+    case 'lanes':
+      return `the lanes of service "${subject.service}"`;
     case 'lock':
       return `lock, semaphore or election "${subject.lock}"`;
     case 'failover-group':

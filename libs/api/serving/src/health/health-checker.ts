@@ -1,7 +1,7 @@
 import { removeRecord } from '@corral/api/internal';
 import { type Client, isConnected, type Timers } from '@corral/client';
 import { WorkingTime } from '../presence/clock/working-time.js';
-import { type Logger, messageOf } from '@corral/primitives';
+import { isClaim, type Logger, messageOf } from '@corral/primitives';
 import type { HealthCheckSpec, Registry, ServiceChange, ServiceInstance, ServiceView } from '@corral/registry';
 import {
   CheckDeniedError,
@@ -86,11 +86,16 @@ export class HealthChecker {
   /** Begins to check. Starting again has no effect. */
   async start(): Promise<void> {
     if (this.#services !== undefined) return;
-    const services = new AllServices(this.#registry, this.#logger, (view, change) => {
-      this.#noteClaims(view, change);
-      if (change === undefined) this.#reassignChecks(view);
-      else this.#changed(view, change);
-    });
+    const services = new AllServices(
+      this.#registry,
+      this.#logger,
+      (view, change) => {
+        this.#noteClaims(view, change);
+        if (change === undefined) this.#reassignChecks(view);
+        else this.#changed(view, change);
+      },
+      { withLanes: true },
+    );
     this.#services = services;
     const { membership } = this.#registry;
     const stops = [
@@ -171,7 +176,7 @@ export class HealthChecker {
     const { check, checks, preserved } = instance;
     const key = keyOf(view, instance.id);
     const isCheckable = checks !== undefined || (check !== undefined && this.#probes[check.kind] !== undefined);
-    const isWanted = preserved !== true && (isCheckable || hasWatchedHost(instance));
+    const isWanted = preserved !== true && !isClaim(instance) && (isCheckable || hasWatchedHost(instance));
     const isOwn = isWanted && membership.ownerOf(key) === membership.id;
     const isJudge = isWanted && this.#witnesses.judgeOf(key) === membership.id;
     if (isOwn || isJudge) this.#checksOf(key, view, instance).follow(instance, { isOwn, isJudge });

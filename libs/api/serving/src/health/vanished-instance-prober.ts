@@ -74,9 +74,14 @@ export class VanishedInstanceProber {
   /** Begins to probe. Starting again has no effect. */
   async start(): Promise<void> {
     if (this.#services !== undefined) return;
-    this.#services = new AllServices(this.#registry, this.#logger, (view) => {
-      this.#look(view);
-    });
+    this.#services = new AllServices(
+      this.#registry,
+      this.#logger,
+      (view) => {
+        this.#look(view);
+      },
+      { withLanes: true },
+    );
     this.#roundLater();
     await this.#registry.membership.start();
   }

@@ -1,5 +1,5 @@
 import type { CallOptions } from '@corral/client';
-import type { Logger } from '@corral/primitives';
+import { isLanesService, type Logger } from '@corral/primitives';
 import {
   InvalidInstanceError,
   type Registry,
@@ -16,19 +16,31 @@ export class AllServices {
   readonly #onChange: (view: ServiceView, change?: ServiceChange) => void;
   readonly #views = new Map<string, ServiceView>();
   readonly #end = new AbortController();
-  #onLoaded = (): void => undefined;
   /** Resolves when the services that existed at the start have been read. */
-  readonly loaded = new Promise<void>((resolve) => (this.#onLoaded = resolve));
+  readonly loaded: Promise<void>;
 
-  /** `onChange` is called with each view that is ready, and again with each of its changes. @throws RegistryClosedError */
-  constructor(registry: Registry, logger: Logger, onChange: (view: ServiceView, change?: ServiceChange) => void) {
+  /**
+   * `onChange` is called with each view that is ready, and again with each of its changes. Only work that keeps instances alive and checked
+   * may ask for lanes. @throws RegistryClosedError
+   */
+  constructor(
+    registry: Registry,
+    logger: Logger,
+    onChange: (view: ServiceView, change?: ServiceChange) => void,
+    { withLanes = false } = {},
+  ) {
     this.#registry = registry;
     this.#logger = logger;
     this.#onChange = onChange;
-    const updates = registry.watchServices({ signal: this.#end.signal });
-    this.#follow(updates).catch((error: unknown) => {
-      this.#logger('error', 'failed to watch services', { cause: String(error) });
-    });
+    const load = (kind: 'lanes' | 'ordinary'): Promise<void> => {
+      const updates = registry.watchNames(kind, { signal: this.#end.signal });
+      return new Promise((onLoaded) => {
+        this.#follow(updates, kind === 'lanes', onLoaded).catch((error: unknown) => {
+          this.#logger('error', 'failed to watch services', { cause: String(error) });
+        });
+      });
+    };
+    this.loaded = withLanes ? Promise.all([load('ordinary'), load('lanes')]).then(() => undefined) : load('ordinary');
   }
 
   /** Those that are ready. */
@@ -60,18 +72,19 @@ export class AllServices {
     this.#views.clear();
   }
 
-  async #follow(updates: AsyncIterable<ServicesUpdate>): Promise<void> {
+  async #follow(updates: AsyncIterable<ServicesUpdate>, isOfLanes: boolean, onLoaded: () => void): Promise<void> {
     let isFirst = true;
     for await (const { services } of updates) {
       const wanted = new Set(services);
       for (const service of services) if (!this.#views.has(service)) this.#open(service);
       for (const [service, view] of this.#views) {
+        if (isLanesService(service) !== isOfLanes) continue;
         // The container of a service is deleted after its last instance; those that self-preservation keeps are still needed.
         if (wanted.has(service) || view.instances.length > 0) continue;
         this.#views.delete(service);
         view.close();
       }
-      if (isFirst) void Promise.allSettled([...this.#views.values()].map((view) => view.ready())).then(this.#onLoaded);
+      if (isFirst) void Promise.allSettled([...this.#views.values()].map((view) => view.ready())).then(onLoaded);
       isFirst = false;
     }
   }

@@ -4,12 +4,13 @@ import {
   changedRecord,
   checkTtl,
   encodeLeaseRecord,
+  LANE_LEASE_PREFIX,
   leaseOf,
   type LeaseRecord,
   type WriteOutcome,
 } from '@corral/api/internal';
 import type { Client, Timers } from '@corral/client';
-import type { Logger } from '@corral/primitives';
+import { isLanesService, type Logger } from '@corral/primitives';
 import {
   type InstancePatch,
   type InstanceSpec,
@@ -159,7 +160,7 @@ export class LeaseKeeper {
     };
     const { presence } = this.#upkeep ?? (await this.#start());
     checkTtl(ttlMs);
-    const leaseId = this.#newId();
+    const leaseId = (isLanesService(spec.service) ? LANE_LEASE_PREFIX : '') + this.#newId();
     const own = newInstance(spec, this.#newId, this.#wallClockMs(), { leaseId, ttlMs });
     const mayHaveRecord = own.incarnation !== undefined && this.#availabilities?.mayHave(own) === true;
     const override = { ...(mayHaveRecord && (await this.#readAvailability(own))), isEvacuated: this.#isEvacuated(own) };

@@ -35,7 +35,9 @@ export class ListedLeases {
 
   constructor(registry: Registry, logger: Logger, listener: ListedLeaseListener) {
     this.#listener = listener;
-    this.services = new AllServices(registry, logger, (view, change) => this.#follow(view, change));
+    this.services = new AllServices(registry, logger, (view, change) => this.#follow(view, change), {
+      withLanes: true,
+    });
   }
 
   get(leaseId: string): LeasedInstance | undefined {

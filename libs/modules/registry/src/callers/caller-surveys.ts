@@ -1,6 +1,6 @@
 import { type CallOptions, type Client, NoAuthError } from '@corral/client';
 import { noneIfMissing, Survey } from '@corral/client/internal';
-import { formatSessionId } from '@corral/primitives';
+import { formatSessionId, isLanesService } from '@corral/primitives';
 import { pause, unlessAborted } from '@corral/timing';
 import type { Layout } from '../layout.js';
 import { ownServiceIn, readPresent } from './announcements.js';
@@ -56,7 +56,7 @@ export class CallerSurveys {
     const direct = await Promise.all((await children(layout.callers)).map(edgesTo));
     const silent = relayed.rows.filter(({ kind }) => kind === 'platform');
     return {
-      edges: sumEdges([...relayed.edges, ...direct.flat()]),
+      edges: sumEdges([...relayed.edges, ...direct.flat()].filter(({ to }) => !isLanesService(to))),
       gaps: [...relayed.gaps, ...silent.map(({ name }) => `platform ${name} did not answer`)],
     };
   }

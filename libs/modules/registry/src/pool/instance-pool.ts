@@ -14,6 +14,7 @@ import { type InstanceFilter, matchesFilter } from '../instance/instance-filter.
 import type { ServiceInstance } from '../instance/instance.js';
 import { limits } from '../instance/limits.js';
 import { namedPort, portFor } from '../instance/named-ports.js';
+import { currentLane } from '../lanes/current-lane.js';
 import { checkOptionNames, POOL_CALL_OPTIONS } from '../option-names.js';
 import type { CallOutcome, CallTarget, InstancePool, PickedInstance, PickOptions, PoolCallOptions } from '../types.js';
 import { attemptHttp } from './attempt-http.js';
@@ -159,12 +160,14 @@ export class ViewPool implements InstancePool {
     candidate.outstanding += 1;
     this.#caller.began(candidate.instance.id);
     let isDone = false;
+    // A preview may send requests that no instance can serve, so its calls prove nothing about one.
+    const isInLane = currentLane() !== undefined;
     return {
       instance: candidate.instance,
       done: (outcome) => {
         if (isDone) return;
         isDone = true;
-        this.#done(candidate, outcome);
+        this.#done(candidate, isInLane ? 'ignored' : outcome);
       },
     };
   }
@@ -296,7 +299,7 @@ async function callInstance<T>(
 const REASONS_MAX = 3;
 
 /** Why these instances get no call, the most frequent reasons first. `otherwise` applies to those that could take one. */
-function whyNoWork(instances: readonly ServiceInstance[], otherwise: string): string {
+export function whyNoWork(instances: readonly ServiceInstance[], otherwise: string): string {
   const counts = new Map<string, number>();
   for (const instance of instances) {
     const reason = reasonOf(instance) ?? otherwise;

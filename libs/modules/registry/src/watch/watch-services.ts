@@ -1,26 +1,40 @@
 import type { CallOptions, Client, Timers } from '@corral/client';
 import { isCurrent, noneIfMissing } from '@corral/client/internal';
+import { isLanesService } from '@corral/primitives';
 import { AsyncQueue, linkSignals } from '@corral/timing';
 import { RejoinGrace } from '../self-preservation/rejoin-grace.js';
 import type { ServicesUpdate } from './service-update.js';
+
+/** Whether a list has the ordinary services, or the hidden ones that hold lanes. */
+export type ServiceKind = 'ordinary' | 'lanes';
+
+/** A platform of 0.7.0 stores a lane's instance among the ordinary services, where that name must not lead to the hidden service. */
+const namesOfKind = (names: readonly string[], kind: ServiceKind): string[] =>
+  names.filter((name) => isLanesService(name) === (kind === 'lanes'));
 
 /** Where the names are, and how they are followed. */
 export interface NamesParts {
   readonly client: Client;
   readonly root: string;
+  readonly kind: ServiceKind;
   readonly timers: Timers;
   /** With a region, names outlast a long outage as its instances do: a service's znode is deleted after its last instance. */
   readonly region: string | undefined;
 }
 
 /** The names of all services, sorted. */
-export async function readServices(client: Client, root: string, call?: CallOptions): Promise<string[]> {
-  return client.children(root, call).catch(noneIfMissing);
+export async function readServices(
+  client: Client,
+  root: string,
+  call?: CallOptions,
+  kind: ServiceKind = 'ordinary',
+): Promise<string[]> {
+  return namesOfKind(await client.children(root, call).catch(noneIfMissing), kind);
 }
 
 /** The names of the znodes below the root, whenever they change or become stale or current again. `closed`: the registry is. */
 export function watchServices(
-  { client, region, root, timers }: NamesParts,
+  { client, kind, region, root, timers }: NamesParts,
   call: Pick<CallOptions, 'signal'>,
   closed: AbortSignal,
 ): AsyncQueue<ServicesUpdate> {
@@ -67,12 +81,14 @@ export function watchServices(
   const follow = async (): Promise<void> => {
     for await (const list of client.watchChildren(root, { signal })) {
       hasNames.abort();
-      listed = list?.children ?? [];
+      listed = namesOfKind(list?.children ?? [], kind);
       tell();
     }
   };
   const startStale = async (): Promise<void> => {
-    const names = await client.readStale((reader) => readServices(reader, root), { signal: hasNames.signal });
+    const names = await client.readStale((reader) => readServices(reader, root, undefined, kind), {
+      signal: hasNames.signal,
+    });
     listed ??= names;
     tell();
   };

@@ -1,9 +1,18 @@
 import { messageOf } from '@corral/primitives';
 import { isServing } from '@corral/registry';
-import { MISDIRECTED } from '@corral/registry/internal';
+import {
+  BAGGAGE,
+  currentLane,
+  currentVisit,
+  laneOfCall,
+  MISDIRECTED,
+  runInLane,
+  runInVisit,
+} from '@corral/registry/internal';
 import { onAbort } from '@corral/timing';
 import { catchError, Observable, throwError } from 'rxjs';
 import { microservices } from '../microservices/load.js';
+import { type GrpcMetadata, metadataInLane } from '../microservices/message-lanes.js';
 import { MISDIRECTED_TRAILER, statusOfRpcError } from '../microservices/rpc-errors.js';
 import type { ClientGrpc } from '../microservices/types.js';
 import type { ServiceClientSettings } from './check-client-settings.js';
@@ -141,6 +150,8 @@ class RoutedCall implements GrpcCall {
   readonly #ended = new LightController();
   /** The operations so far. They are dropped when the call can no longer be repeated, so that a stream does not fill the memory. */
   #operations: ((call: GrpcCall) => void)[] | undefined = [];
+  /** Answers come from a shared connection, and the program must get them in the lane in which it has called. */
+  readonly #visit = currentVisit();
   #call: GrpcCall | undefined;
   #attemptListener: GrpcListener | undefined;
   #isStreamingRequests = false;
@@ -152,7 +163,10 @@ class RoutedCall implements GrpcCall {
     private readonly create: (link: GrpcLink) => GrpcCall,
   ) {}
 
-  start(metadata: object, listener: GrpcListener): void {
+  start(given: object, listener: GrpcListener): void {
+    const lane = laneOfCall((given as GrpcMetadata).get(BAGGAGE));
+    const metadata = metadataInLane(given as GrpcMetadata, lane);
+    const route = (): Promise<GrpcStatus> => this.route(this.#exchangeFor(listener), this.#ended.signal);
     this.#run((call) => call.start(metadata, this.#attemptListener!));
     // The name makes the pool count a missed deadline against the instance.
     const cancelTimer = atDeadline(this.deadline, () =>
@@ -166,7 +180,7 @@ class RoutedCall implements GrpcCall {
       const { code, details } = signal.reason as GrpcStatus;
       return { code, details, metadata: trailers };
     };
-    void this.route(this.#exchangeFor(listener), signal)
+    void (lane === undefined || lane === currentLane() ? route() : runInLane(lane, route))
       .catch(statusOf)
       .then((status) => {
         this.#isOver = true;
@@ -214,11 +228,11 @@ class RoutedCall implements GrpcCall {
           onReceiveMetadata: (headers) => {
             this.#operations = undefined;
             onAnswer();
-            listener.onReceiveMetadata(headers);
+            runInVisit(this.#visit, () => listener.onReceiveMetadata(headers));
           },
           onReceiveMessage: (message) => {
             onAnswer();
-            listener.onReceiveMessage(message);
+            runInVisit(this.#visit, () => listener.onReceiveMessage(message));
           },
           onReceiveStatus: (value) => {
             const { code, details, metadata } = value;

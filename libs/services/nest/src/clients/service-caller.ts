@@ -11,9 +11,11 @@ import {
   type AttemptLimits,
   CALL_TIMEOUT_MS_DEFAULT,
   CONNECT_MS_MAX,
+  currentLane,
   type MakeAttempt,
   MISDIRECTED,
   namedPort,
+  outsideLanes,
   portFor,
   tryInstances,
 } from '@corral/registry/internal';
@@ -80,7 +82,8 @@ export class ServiceCaller<Link extends Connection> {
 
   /** The owner of the pool calls this method after each change. */
   poolChanged(): void {
-    this.#links.keep(this.pool.instances.flatMap((instance) => this.#addressOf(instance) ?? []));
+    const { instances, laneInstances = [] } = this.pool;
+    this.#links.keep([...instances, ...laneInstances].flatMap((instance) => this.#addressOf(instance) ?? []));
   }
 
   closeLinks(): void {
@@ -91,11 +94,15 @@ export class ServiceCaller<Link extends Connection> {
   async ready(): Promise<void> {
     // NestJS asks before each message.
     if (this.#isReady) return;
-    await this.#lookUp(
+    await outsideLanes(() => this.#poolReady());
+    this.#isReady = true;
+  }
+
+  #poolReady(): Promise<void> {
+    return this.#lookUp(
       () => new InstancesUnknownError(this.service, this.#lookupMs),
       (signal) => this.pool.ready({ signal }),
     );
-    this.#isReady = true;
   }
 
   /** Resolves with the last answer. @throws the errors of `client-errors.ts`, NoInstanceError, the signal's reason, what `exchange` throws */
@@ -131,10 +138,13 @@ export class ServiceCaller<Link extends Connection> {
       const late = (): Error => new NoShardOwnerError(service, text, this.#lookupMs);
       await this.#lookUp(late, (limit) => pool.ownerReady?.(text, { signal: limit }));
     }
-    const serving = pool.instances.filter(isServing);
+    // A pool learns of lanes only when a call needs them.
+    if (currentLane() !== undefined && pool.laneInstances !== undefined) await unlessAborted(this.#poolReady(), signal);
+    const instances = pool.callable ?? pool.instances;
+    const serving = instances.filter(isServing);
     const unfit = serving.filter((instance) => this.#addressOf(instance) === undefined);
     if (unfit.length > 0 && unfit.length === serving.length)
-      throw new NoInstanceError(service, pool.instances.length, undefined, this.#noPort);
+      throw new NoInstanceError(service, instances.length, undefined, this.#noPort);
     return tryInstances(service, pool, makeAttempt, {
       key,
       signal,
@@ -164,10 +174,10 @@ export class ServiceCaller<Link extends Connection> {
       timer = this.#timers.setTimeout(() => ending.abort(late()), silenceMs);
     };
     try {
-      const { link, lost, noteAnswer, release } = this.#links.borrow(where);
+      const { link, lost, noteAnswer, release } = outsideLanes(() => this.#links.borrow(where));
       const end = (): void => ending.abort(given.aborted ? given.reason : lost.reason);
       releases = [release, onAbort(given, end), onAbort(lost, end)];
-      const opening = link.open();
+      const opening = outsideLanes(() => link.open());
       if (opening !== undefined) await this.#awaitOpen(opening, { signal, hasAlternative });
       signal.throwIfAborted();
       isUnsent = false;

@@ -1,13 +1,14 @@
 import { systemTimers, type Timers } from '@corral/client';
 import { messageOf } from '@corral/primitives';
 import { type InstancePool, isServing, NoInstanceError } from '@corral/registry';
-import { MISDIRECTED } from '@corral/registry/internal';
+import { currentLane, currentVisit, MISDIRECTED, runInVisit } from '@corral/registry/internal';
 import { onAbort } from '@corral/timing';
 import type { OnApplicationShutdown } from '@nestjs/common';
 import { EventEmitter } from 'node:events';
 import { distinctUntilChanged, type Observable, ReplaySubject } from 'rxjs';
 import { ActivePool } from '../failover/active-pool.js';
 import { ClientProxyBase } from '../microservices/client-proxy-base.js';
+import { packetInLane } from '../microservices/message-lanes.js';
 import { statusOfRpcError } from '../microservices/rpc-errors.js';
 import type { ReadPacket, WritePacket } from '../microservices/types.js';
 import { log } from '../nest-logging.js';
@@ -127,7 +128,9 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
     return this.#pool as T;
   }
 
-  protected publish(packet: ReadPacket, deliver: (packet: WritePacket) => void): () => void {
+  protected publish(given: ReadPacket, deliver: (packet: WritePacket) => void): () => void {
+    const packet = packetInLane(given, currentLane());
+    const visit = currentVisit();
     const abandoned = new LightController();
     let isOver = false;
     const exchange: Exchange<InstanceLink, WritePacket> = (link, signal, onAnswer) =>
@@ -138,7 +141,7 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
           if (err instanceof Error) return reject(err);
           if (answer.isDisposed === true) return resolve({ value: answer, status: err ? statusOfRpcError(err) : 200 });
           onAnswer();
-          deliver(answer);
+          runInVisit(visit, () => deliver(answer));
         });
         onAbort(signal, stopListening);
       });
@@ -151,7 +154,8 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
     return () => void (isOver || abandoned.abort());
   }
 
-  protected dispatchEvent<T>(packet: ReadPacket): Promise<T> {
+  protected dispatchEvent<T>(given: ReadPacket): Promise<T> {
+    const packet = packetInLane(given, currentLane());
     if (this.#pool instanceof ActivePool) return this.#activeEvents.emit(packet) as Promise<T>;
     return this.#call(packet, (link) => link.event(packet).then(() => ({ value: undefined as T, status: 200 })));
   }
@@ -169,8 +173,9 @@ export class ServiceClient extends ClientProxyBase implements OnApplicationShutd
     try {
       return await this.#caller.call(reached, { key: keyOf?.(pattern, data), signal, silenceMs, waitedMs });
     } catch (error) {
-      if (error instanceof NoInstanceError || error instanceof ServiceUnreachableError)
-        this.#status.setReachable(false);
+      const isUnreached = error instanceof NoInstanceError || error instanceof ServiceUnreachableError;
+      // A crashed preview says nothing about the service that other requests get.
+      if (isUnreached && currentVisit() === undefined) this.#status.setReachable(false);
       throw error;
     }
   }

@@ -1,8 +1,9 @@
 import type { RequestOutcome } from '@corral/live-config';
 import { HANG_MS, outcomeOfStatus } from '@corral/live-config/internal';
-import { MISDIRECTED } from '@corral/registry/internal';
+import { currentLane, MISDIRECTED } from '@corral/registry/internal';
 import type { InProgress, ProcessState } from '@corral/sdk/internal';
 import { defer, finalize, isObservable, tap } from 'rxjs';
+import { serveMessagesInLanes } from '../microservices/message-lanes.js';
 import { markIfMisdirected, RECEIPT_FIELD, statusOfRpcError } from '../microservices/rpc-errors.js';
 import type { MessageHandler, Server } from '../microservices/types.js';
 
@@ -38,6 +39,7 @@ const HEALTH_CHECK = /"service":"(?:grpc\.health\.v1\.)?Health"/u;
  * before the handlers are added.
  */
 export function trackMessages(server: Server, messages: InProgress, outcomes?: Counter, onCall?: () => void): void {
+  serveMessagesInLanes(server);
   const unaryCalls = watchUnaryCalls(server);
   const events = watchEvents(server);
   const addHandler = server.addHandler.bind(server);
@@ -56,9 +58,12 @@ export function trackMessages(server: Server, messages: InProgress, outcomes?: C
         const isStream = (): boolean => hasEmitted || (unaryCall === undefined && args.some(isGrpcCall));
         const end = messages.begin(isStream);
         let status = 200;
+        // A message of a lane may fail because of its preview, which says nothing about a release.
+        const isInLane = currentLane() !== undefined;
         let [isCounted, hasHung] = [false, false];
         const beganAtMs = performance.now();
         const count = (outcome: RequestOutcome, durationMs: number): void => {
+          if (isInLane) return;
           if (!isCounted || (hasHung && outcome === 'failed')) counter?.countRequest(outcome, 1, route, durationMs);
           hasHung = durationMs === Infinity;
           isCounted = true;

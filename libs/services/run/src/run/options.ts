@@ -166,6 +166,8 @@ export interface RunOptions {
   readonly once: boolean;
   /** A guest follows the stable release without being a subscriber, and restarts without taking a turn. */
   readonly isGuest?: boolean | undefined;
+  /** The lane of a guest. `instance` then has the names under which a lane stores it. */
+  readonly lane?: string | undefined;
   /** The directory of the local copy. */
   readonly localCopy?: string | undefined;
   readonly timing: Timing;

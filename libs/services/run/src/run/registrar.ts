@@ -19,6 +19,7 @@ export interface RegistrarParts {
   readonly firstIncarnation: string;
   /** Returns the incarnation for each later start of the program. */
   readonly newIncarnation: () => string;
+  readonly onRegistered?: (() => void) | undefined;
   /** Called if the first registration is denied or invalid. */
   readonly onDenied: (error: unknown) => void;
   readonly logger: Logger;
@@ -142,6 +143,7 @@ export class Registrar {
     const onError = this.#onRenewalFailure;
     this.#registration = await registry.register({ ...instance, incarnation, status }, { onError, signal, traffic });
     this.#registered = incarnation;
+    this.#parts.onRegistered?.();
     this.#report(this.#registration);
   }
 

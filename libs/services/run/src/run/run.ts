@@ -4,7 +4,7 @@ import { uuidFrom } from '@corral/client/internal';
 import { messageOf } from '@corral/primitives';
 import { type Probe, UnhealthyStatusError } from '@corral/probes';
 import { newIncarnation } from '@corral/recipes/internal';
-import { checkNamesAreMeant, Stagger } from '@corral/sdk/internal';
+import { checkNamesAreMeant, LaneClaim, profilesInLane, Stagger } from '@corral/sdk/internal';
 import { endsWithin, type HostClock, pauseUnlessAborted } from '@corral/timing';
 import { constants } from 'node:os';
 import type { StartedProcess } from '../process/processes.js';
@@ -42,6 +42,7 @@ export class Run {
   readonly #companions: StartedProcess[] = [];
   readonly #traffic = new TrafficMeter(() => this.#clock.nowMs());
   #registrar: Registrar | undefined;
+  #claim: LaneClaim | undefined;
   #discovery: Discovery | undefined;
   #monitor: ProgramMonitor | undefined;
   #program: Program | undefined;
@@ -143,7 +144,7 @@ export class Run {
     { application, namespace, ...subscriber }: ConfigSpec,
     delivery: Delivery,
   ): Promise<ConfigSubscriptionHandle> {
-    const { api, isGuest, keys, localCopy: directory, logger, once } = this.#options;
+    const { api, isGuest, keys, lane, localCopy: directory, logger, once } = this.#options;
     const localCopy = directory === undefined ? undefined : { directory };
     const logStaleness = this.#staleness.listener(this.#stopping.signal);
     let isStale = false;
@@ -161,6 +162,7 @@ export class Run {
       { namespace, application },
       {
         ...subscriber,
+        ...(lane !== undefined && { profiles: profilesInLane(subscriber.profiles, lane) }),
         host: this.#options.caller?.host,
         // The subscriber keeps its incarnation across the program's restarts, because a release causes those itself. `setHealthy` keeps
         // them out of the soak time.
@@ -181,6 +183,10 @@ export class Run {
   async #assemble(): Promise<Delivery> {
     const options = this.#options;
     const { api, config, instance, logger, once } = options;
+    if (instance !== undefined && options.lane !== undefined)
+      this.#claim = new LaneClaim(instance, { registry: api.registry, timers: this.#clock.background, log: logger });
+    // The claim precedes the program, so that the calls of its lane fail if it never comes up.
+    void this.#claim?.hold();
     this.#registrar =
       instance &&
       new Registrar({
@@ -191,6 +197,7 @@ export class Run {
         activity: () => activityOf(options),
         firstIncarnation: this.#incarnation,
         newIncarnation: () => this.#newIncarnation(),
+        onRegistered: () => void this.#claim?.takeOver(),
         onDenied: (error) => this.#fail(new RunFailedError(`failed to register: ${messageOf(error)}`)),
         logger: (level, message, fields) => {
           const { address, id, port, service } = instance;
@@ -316,7 +323,8 @@ export class Run {
     const saved = this.#discovery?.close();
     await this.#delivery?.idle();
     const exit = await this.#program?.stop(this.#stopSignal);
-    await this.#registrar?.close();
+    const hasFailed = isFailure || this.#failure !== undefined;
+    await Promise.all([this.#registrar?.close(), hasFailed ? this.#claim?.abandon() : this.#claim?.release()]);
     await Promise.all(this.#companions.map((each) => each.stop('SIGTERM', this.#options.timing.stopTimeoutMs)));
     await endsWithin(this.#clock, CLOSE_MS_MAX, Promise.all([unsubscribed, saved]));
     return exit;

@@ -1,5 +1,6 @@
 import { messageOf } from '@corral/primitives';
 import { NoInstanceError } from '@corral/registry';
+import { BAGGAGE, baggageWithLane, laneInBaggage } from '@corral/registry/internal';
 import type { HostClock } from '@corral/timing';
 import type { Socket } from 'node:net';
 import { InstanceLinks, type Link, type LinkUser } from './instance-links.js';
@@ -103,11 +104,15 @@ const CHUNKED = 'Transfer-Encoding: chunked\r\n';
 
 const upgradeLines = ({ fields }: Head): string => `Connection: Upgrade\r\nUpgrade: ${fields['upgrade']}\r\n`;
 
+const linesInLane = ({ fields, lines }: Head, lane: string): string =>
+  `${lines.replaceAll(/(?<=^|\r\n)baggage: [^\r\n]*\r\n/gi, '')}${BAGGAGE}: ${baggageWithLane(fields[BAGGAGE], lane)}\r\n`;
+
 /** One request and its answer, whose bodies stream. The answer is held back while the route may still choose another instance. */
 class Exchange implements LinkUser {
   isRequestOver = false;
   readonly #program: Program;
   readonly #head: Head;
+  readonly #lane: string | undefined;
   #state: 'queued' | 'asking' | 'relaying' | 'done' = 'queued';
   #keepsAlive: boolean;
   #link: Link | undefined;
@@ -126,7 +131,10 @@ class Exchange implements LinkUser {
   #watch: { readonly over: AbortController; readonly replaced: Promise<void> } | undefined;
 
   constructor(program: Program, head: Head) {
-    const { fields, isChunked, isUpgrade, keepsAlive, lines, method, url } = head;
+    const { fields, isChunked, isUpgrade, keepsAlive, method, url } = head;
+    const named = laneInBaggage(fields[BAGGAGE]);
+    const lane = (this.#lane = program.route.lane ?? named);
+    const lines = lane === undefined || lane === named ? head.lines : linesInLane(head, lane);
     this.#program = program;
     this.#head = head;
     this.#keepsAlive = keepsAlive && !isUpgrade;
@@ -146,7 +154,7 @@ class Exchange implements LinkUser {
       client.write('HTTP/1.1 100 Continue\r\n\r\n');
     this.sendRequest();
     try {
-      await route.call(gone, (target) => this.#send(target));
+      await route.call(gone, (target) => this.#send(target), this.#lane);
       // An event stream has no end, and its client reconnects. Any other answer would be lost, so it may finish.
       if (this.#watch && EVENT_STREAM.test(this.#answer!.fields['content-type'] ?? '')) this.#endIfReplaced();
     } catch (error) {

@@ -46,7 +46,7 @@ const HOP_BY_HOP = new Set(
   'connection keep-alive proxy-connection upgrade http2-settings te trailer expect'.split(' '),
 );
 const FRAMING = new Set(['content-length', 'transfer-encoding']);
-const READ = new Set('accept content-length content-type expect host transfer-encoding upgrade'.split(' '));
+const READ = new Set('accept baggage content-length content-type expect host transfer-encoding upgrade'.split(' '));
 /** Java's client offers HTTP/2 with an ordinary request, and Apache's offers TLS. As an upgrade, that would tie it to one instance. */
 const IGNORED_OFFER = /^(?:h2c|TLS\/)/i;
 const AMBIGUOUS = 'the message has more than one length, or a transfer encoding other than chunked';
@@ -65,7 +65,9 @@ export function readMessages(type: 'REQUEST' | 'RESPONSE', sink: MessageSink): M
       const name = headers[i]!.toLowerCase();
       // An application that copies the headers of another message repeats those that its server adds, and clients accept that.
       if (FRAMING.has(name)) isAmbiguous ||= (fields[name] ?? headers[i + 1]) !== headers[i + 1];
-      if (READ.has(name)) fields[name] = headers[i + 1];
+      // The members of `baggage` may be spread over several lines.
+      if (name === 'baggage' && fields[name] !== undefined) fields[name] += `,${headers[i + 1]}`;
+      else if (READ.has(name)) fields[name] = headers[i + 1];
       if (!HOP_BY_HOP.has(name) && !FRAMING.has(name)) lines += `${headers[i]}: ${headers[i + 1]}\r\n`;
     }
     const encoding = fields['transfer-encoding']?.toLowerCase();

@@ -1,7 +1,8 @@
 import type { Active } from '@corral/failover';
 import { type Logger, messageOf } from '@corral/primitives';
 import type { InstancePool } from '@corral/registry';
-import { callActive, type Ports, RoleHolders } from '@corral/sdk/internal';
+import { LanePool, outsideLanes, runInLane } from '@corral/registry/internal';
+import { callActive, ownLane, type Ports, RoleHolders } from '@corral/sdk/internal';
 import { type HostClock, limitLog, onAbort, pauseUnlessAborted } from '@corral/timing';
 import type { UpstreamSpec } from '../run/options.js';
 import type { Route, Target } from './route.js';
@@ -19,9 +20,12 @@ export class Upstreams {
   readonly #clock: HostClock;
   readonly #holders: RoleHolders;
   readonly #logger: Logger;
+  readonly #lane: string | undefined;
   readonly #listeners: UpstreamListener[] = [];
 
-  constructor(ports: Ports, logger: Logger) {
+  /** With a lane, every call runs in it. */
+  constructor(ports: Ports, logger: Logger, lane = ownLane()) {
+    this.#lane = lane;
     this.#ports = ports;
     this.#clock = ports.connection.clock;
     this.#holders = new RoleHolders(ports.coordination, ports.discovery, this.#clock);
@@ -54,8 +58,13 @@ export class Upstreams {
     if (!isActive) {
       const pool = this.#ports.discovery.pool(name, { portName });
       return {
-        call: (signal, send) =>
-          pool.call(({ instance, url }) => send(targetOf(url, instance.id)), { signal, timeoutMs: Infinity }),
+        lane: this.#lane,
+        call: (signal, send, lane = this.#lane) => {
+          const call = (): ReturnType<typeof send> =>
+            pool.call(({ instance, url }) => send(targetOf(url, instance.id)), { signal, timeoutMs: Infinity });
+          // The answer of one request may start the next of its connection, which must not inherit its lane.
+          return lane === undefined ? outsideLanes(call) : runInLane(lane, call);
+        },
         hold: ({ id }, signal, onDrain) => hold(pool, id!, signal, onDrain),
         onFailure,
       };
@@ -67,6 +76,7 @@ export class Upstreams {
       .catch(() => undefined);
     const actives = { holders, clock, vacantMsMax: VACANT_MS_MAX };
     return {
+      lane: this.#lane,
       call: (signal, send) =>
         callActive(actives, name, (url) => send(targetOf(url)), {
           scheme: portName,
@@ -94,7 +104,8 @@ export class Upstreams {
 /** An instance that only fails its check keeps its connections, because it may recover. */
 function hold(pool: InstancePool, id: string, signal: AbortSignal, onDrain: () => void): void {
   const check = (): void => {
-    if ((pool.instances.find((each) => each.id === id)?.status ?? 'DRAINING') !== 'DRAINING') return;
+    const instances = pool instanceof LanePool ? [...pool.instances, ...pool.laneInstances] : pool.instances;
+    if ((instances.find((each) => each.id === id)?.status ?? 'DRAINING') !== 'DRAINING') return;
     stopListening();
     onDrain();
   };

@@ -1,7 +1,9 @@
 /**
  * Counts the calls that a process makes, by callee, and the errors that it logs. A program that catches a failed call, or makes it after its
- * answer, shows nothing in its own statuses.
+ * answer, shows nothing in its own statuses. What it does for a request of a lane is left out, because a broken preview must not roll a
+ * release back.
  */
+import { BAGGAGE, currentLane, laneOfCall } from '@corral/registry/internal';
 import { subscribe } from 'node:diagnostics_channel';
 import { errorMonitor, type EventEmitter } from 'node:events';
 import type { ClientRequest, IncomingMessage } from 'node:http';
@@ -41,6 +43,7 @@ export function countCalls(counter: Counter): () => void {
 
 /** A call that finds no instance reaches no HTTP client. Without this, the traffic view would show no calls just when all of them fail. */
 export function countUnsentCall(service: string): void {
+  if (currentLane() !== undefined) return;
   for (const { traffic } of counters) traffic?.countRequest('failed', 1, CALL_PREFIX + service);
 }
 
@@ -55,13 +58,20 @@ function observeFetch(): void {
     CALL_PREFIX + String(request.origin).replace(/^\w+:\/\/|\/$/gu, '');
   // A caller that drops the body of an answer aborts its request, which has been counted by then.
   const answered = new WeakSet<object>();
+  // Only the creation of a request runs in its caller's lane. The other messages come from a shared connection.
+  const inLanes = new WeakSet<object>();
+  subscribe('undici:request:create', (data) => {
+    if (currentLane() !== undefined) inLanes.add((data as UndiciMessage).request);
+  });
   subscribe('undici:request:headers', (data) => {
     const message = data as UndiciMessage;
+    if (inLanes.has(message.request)) return;
     answered.add(message.request);
     count(outcomeOf(message.response.statusCode), nameOf(message));
   });
   subscribe('undici:request:error', (data) => {
-    if (!answered.has((data as UndiciMessage).request)) count('failed', nameOf(data as UndiciMessage));
+    const { request } = data as UndiciMessage;
+    if (!answered.has(request) && !inLanes.has(request)) count('failed', nameOf(data as UndiciMessage));
   });
 }
 
@@ -75,7 +85,8 @@ function observeHttp(): void {
   }
   subscribe('http.client.request.start', (message) => {
     const { request } = message as { request: ClientRequest };
-    if (!isOwnSocket(request.socket)) request.on('close', onClose);
+    const isInLane = laneOfCall(request.getHeader(BAGGAGE)) !== undefined;
+    if (!isInLane && !isOwnSocket(request.socket)) request.on('close', onClose);
   });
 }
 
@@ -90,7 +101,7 @@ function observeConnections(): void {
     const target =
       typeof first === 'object' ? first : { port: first, host: typeof second === 'string' ? second : undefined };
     const { host = 'localhost', port } = Object(target) as { host?: string; port?: number | string };
-    if (Number(port) > 0) {
+    if (Number(port) > 0 && currentLane() === undefined) {
       const [events, opened] = [this as EventEmitter, 'encrypted' in this ? 'secureConnect' : 'connect'];
       // A driver may give an attempt up, and connect the same socket again.
       const stop = (): void => void events.off(opened, onOpened).off(errorMonitor, onError).off('close', stop);
@@ -105,15 +116,19 @@ function observeConnections(): void {
   };
 }
 
+function countErrorLog(): void {
+  if (currentLane() === undefined) count('failed', ERROR_LOGS);
+}
+
 /** The console and the logger of Nest write their errors to standard error. */
 function observeLogs(): void {
   subscribe('tracing:pino_asJson:start', (message) => {
-    if (Number((message as { arguments: unknown[] }).arguments[2]) >= ERROR_LEVEL) count('failed', ERROR_LOGS);
+    if (Number((message as { arguments: unknown[] }).arguments[2]) >= ERROR_LEVEL) countErrorLog();
   });
   const write = Reflect.get(process.stderr, 'write') as (...args: unknown[]) => boolean;
   process.stderr.write = function (this: unknown, ...args: unknown[]): boolean {
     const [text] = args;
-    if (typeof text === 'string' && ERROR_LINE.test(text.slice(0, ERROR_LINE_LENGTH_MAX))) count('failed', ERROR_LOGS);
+    if (typeof text === 'string' && ERROR_LINE.test(text.slice(0, ERROR_LINE_LENGTH_MAX))) countErrorLog();
     return write.apply(this, args);
   };
 }

@@ -10,7 +10,7 @@ import {
   statusOfError,
   UNKNOWN_PATHS,
 } from '@corral/live-config/internal';
-import { CHECK_USER_AGENT } from '@corral/registry/internal';
+import { BAGGAGE, CHECK_USER_AGENT, laneInBaggage } from '@corral/registry/internal';
 import { subscribe } from 'node:diagnostics_channel';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -86,6 +86,8 @@ export function countRequests(
     began: (open) => {
       const agent = open.request.headers['user-agent'] ?? '';
       if (agent === CHECK_USER_AGENT || CHECKERS.test(agent) || isProbePath(open.request.url ?? '')) return;
+      // A request of a lane may fail because of its preview, which says nothing about a release.
+      if (laneInBaggage(open.request.headers[BAGGAGE]) !== undefined) return;
       open.isCounted = true;
       open.beganAtMs = timers.nowMs() | 0;
       open.sentBefore = socketOf(open.request).bytesWritten ?? 0;

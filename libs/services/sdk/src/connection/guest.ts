@@ -1,9 +1,10 @@
 /**
  * A developer's process beside a shared environment is a guest: it reads the configuration and calls the services, but nothing there may come
  * to depend on it. It is not registered (`registrar.ts`), takes no role (`resolve-options.ts`), and is no subscriber, so never a canary.
+ * A process in a lane is a guest too, and registers where only the requests of that lane find it.
  */
 import { InvalidOptionError } from '@corral/client';
-import { shownValue } from '@corral/primitives';
+import { isLaneName, LANE_RULE, shownValue } from '@corral/primitives';
 import { Reach } from '@corral/recipes/internal';
 import type { InstancePool, PoolOptions, ServiceInstance } from '@corral/registry';
 import { checkPoolOptions, PoolCaller, ViewPool } from '@corral/registry/internal';
@@ -15,8 +16,16 @@ export type LocalService = Required<Pick<ServiceInstance, 'address' | 'port' | '
 /** @throws InvalidOptionError, because a mistyped value must not let a laptop take the team's calls */
 export function isGuest(): boolean {
   const value = process.env['CORRAL_GUEST'] || 'false';
-  if (['true', '1', 'consumer', 'false', '0'].includes(value)) return value !== 'false' && value !== '0';
+  if (['true', '1', 'consumer', 'false', '0'].includes(value))
+    return ownLane() !== undefined || (value !== 'false' && value !== '0');
   throw new InvalidOptionError('CORRAL_GUEST', `must be true, false or consumer, not ${shownValue(value)}`);
+}
+
+/** Returns the lane of this process. @throws InvalidOptionError, because a preview must not start as an ordinary replica */
+export function ownLane(): string | undefined {
+  const lane = process.env['CORRAL_LANE'] || undefined;
+  if (lane === undefined || isLaneName(lane)) return lane;
+  throw new InvalidOptionError('CORRAL_LANE', `${LANE_RULE}, not ${shownValue(lane)}`);
 }
 
 /** A guest takes messages only if its developer says that the broker is not the team's. @throws InvalidOptionError */

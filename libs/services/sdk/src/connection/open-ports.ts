@@ -9,6 +9,7 @@ import { checkingNames } from '../config/mistyped-names.js';
 import type { CorralUses } from '../corral-options.js';
 import { DirectConnection } from '../direct/direct-connection.js';
 import { DirectCoordination } from '../direct/direct-coordination.js';
+import { withLanes } from '../lanes/with-lanes.js';
 import type { CorralProcess } from '../lifecycle/corral-process.js';
 import { openPlatformPorts } from '../platform/platform-ports.js';
 import { placeCaller } from '../ports/place-caller.js';
@@ -54,7 +55,7 @@ export function directPorts({ client, failover, registry }: Session, options: Di
     },
     coordination: new DirectCoordination(client, registry.layout, failover),
   };
-  return placeCaller(limitIfGuest(checkingNames(ports)), options.config);
+  return placeCaller(limitIfGuest(checkingNames(withLanes(ports, log))), options.config);
 }
 
 /** The client connects in the background, so that an application with a local copy starts without the ensemble. */

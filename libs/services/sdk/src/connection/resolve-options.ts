@@ -2,7 +2,7 @@ import { InvalidOptionError } from '@corral/client';
 import { type Logger, shownValue } from '@corral/primitives';
 import type { CorralOptions } from '../corral-options.js';
 import { supervisedName } from '../restarts/supervisor-link.js';
-import { isGuest } from './guest.js';
+import { isGuest, ownLane } from './guest.js';
 import { resolveConnection, type ResolvedOptions } from './resolve-connection.js';
 
 /** Completes the options from the environment of this process. With `CORRAL_LOCAL`, it starts the server of the local mode. */
@@ -10,7 +10,10 @@ export async function resolveOptions(given: CorralOptions, log: Logger): Promise
   const { CORRAL_LOCAL: file } = process.env;
   const processName = supervisedName(given);
   const options = withRoles(processName === undefined ? given : { ...given, processName });
-  if (isGuest()) log('info', 'running as a guest: this process does not register, take roles or become a canary');
+  const lane = ownLane();
+  if (lane !== undefined)
+    log('info', 'running in a lane: this process gets only its requests, and takes no role', { lane });
+  else if (isGuest()) log('info', 'running as a guest: this process does not register, take roles or become a canary');
   else if (options.roles === false) log('info', 'roles and scheduled jobs are off in this process');
   if (!file || 'client' in given || 'api' in given) return resolveConnection(withLocalCopy(options), process.env);
   log(

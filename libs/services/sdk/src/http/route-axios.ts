@@ -1,3 +1,4 @@
+import { BAGGAGE, baggageWithLane, laneOfCall } from '@corral/registry/internal';
 import { anySignal } from './any-signal.js';
 import { directAxiosOptions, isProxyExcluded } from './no-proxy.js';
 import type { ServiceRoutes } from './service-routes.js';
@@ -9,6 +10,7 @@ interface AxiosConfig {
   readonly allowAbsoluteUrls?: boolean;
   readonly timeout?: number | string;
   readonly data?: unknown;
+  readonly headers?: Readonly<Record<string, unknown>>;
   readonly signal?: AbortSignal;
   readonly cancelToken?: { readonly promise: Promise<unknown> };
 }
@@ -42,11 +44,14 @@ export function routeAxios(axios: AxiosLike, routes: ServiceRoutes): () => void 
       const direct = Object.entries(isProxyExcluded(url) ? directAxiosOptions() : {}).filter(
         ([name]) => Reflect.get(config, name) === undefined,
       );
+      const { lane, ...headers } = laneFieldsOf(config);
       const response = await routes.call(url, {
+        lane,
         signal: signalOf(config),
         body: data,
         timeoutMs: Number(config.timeout) || (config.signal && Infinity),
-        send: (address, signal) => send({ ...Object.fromEntries(direct), url: address, baseURL: undefined, signal }),
+        send: (address, signal) =>
+          send({ ...Object.fromEntries(direct), ...headers, url: address, baseURL: undefined, signal }),
       });
       return withConfig(response, config);
     } catch (error) {
@@ -61,6 +66,19 @@ export function routeAxios(axios: AxiosLike, routes: ServiceRoutes): () => void 
     // Several applications may share the default instance of axios.
     if (axios.defaults.adapter === routing) axios.defaults.adapter = adapter;
   };
+}
+
+/** Returns the lane of a request, and the headers that name it. The request keeps its own, because a program may use them again. */
+function laneFieldsOf({ headers = {} }: AxiosConfig): { readonly lane?: string; readonly headers?: object } {
+  const name = Object.keys(headers).find((each) => each.toLowerCase() === BAGGAGE) ?? BAGGAGE;
+  const given = headers[name];
+  const lane = laneOfCall(given);
+  if (lane === undefined) return {};
+  const baggage = [given]
+    .flat()
+    .filter((each) => typeof each === 'string')
+    .join(',');
+  return { lane, headers: { ...headers, [name]: baggageWithLane(baggage, lane) } };
 }
 
 /** Interceptors that retry send `error.config` again, which must name the service and not the instance. */

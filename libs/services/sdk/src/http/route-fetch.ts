@@ -1,3 +1,4 @@
+import { BAGGAGE, baggageWithLane, laneOfCall } from '@corral/registry/internal';
 import { unlessAborted } from '@corral/timing';
 import { signalOfRequest } from './any-signal.js';
 import { directFetchOptions, isProxyExcluded } from './no-proxy.js';
@@ -27,7 +28,11 @@ export async function routeFetch(
   // The body is read as a Blob, because Node.js 20 cannot send an ArrayBuffer again after a redirect.
   if (isRequest(input) && input.body !== null && given.body == null)
     request.body = (await unlessAborted(input.blob(), request.signal ?? undefined)).slice();
+  const baggage = (request.headers as Headers | null | undefined)?.get(BAGGAGE);
+  const lane = laneOfCall(baggage);
+  if (lane !== undefined) (request.headers = new Headers(request.headers)).set(BAGGAGE, baggageWithLane(baggage, lane));
   return routes.call(url, {
+    lane,
     signal: request.signal ?? undefined,
     body: request.body,
     // Every Request has a signal, so only one in the options shows that the caller sets a limit.

@@ -1,5 +1,5 @@
 import { CallFailedError, type InstancePool, NoInstanceError } from '@corral/registry';
-import { attemptHttp, CALL_TIMEOUT_MS_DEFAULT } from '@corral/registry/internal';
+import { attemptHttp, CALL_TIMEOUT_MS_DEFAULT, currentLane, runInLane } from '@corral/registry/internal';
 import { countUnsentCall } from '../config/call-counting.js';
 import { type ActiveRoutes, tryActive } from '../duties/try-active.js';
 import type { Discovery } from '../ports/ports.js';
@@ -13,6 +13,8 @@ export interface RoutedRequest<T> {
   readonly body: unknown;
   /** The limit that the caller has set. It is `Infinity` if only the signal knows it. */
   readonly timeoutMs: number | undefined;
+  /** The lane that the headers of the request name. */
+  readonly lane?: string | undefined;
   send(url: string, signal: AbortSignal): Promise<T>;
 }
 
@@ -78,6 +80,9 @@ export class ServiceRoutes {
    * @throws what the client threw in the last attempt; NoInstanceError
    */
   async call<T>(url: string, request: RoutedRequest<T>): Promise<T> {
+    const { lane } = request;
+    if (lane !== undefined && lane !== currentLane())
+      return runInLane(lane, () => this.call(url, { ...request, lane: undefined }));
     const { hostname, origin, password, pathname, protocol, search, username } = new URL(url);
     const askedMs = request.timeoutMs && Math.min(TIMER_MS_MAX, Math.ceil(request.timeoutMs) + TIMEOUT_MARGIN_MS);
     const { attemptsMax, timeoutMs = askedMs || CALL_TIMEOUT_MS_DEFAULT } = this.#options;

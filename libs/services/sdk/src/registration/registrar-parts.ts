@@ -4,7 +4,7 @@ import { type Logger, messageOf } from '@corral/primitives';
 import type { ProcessIdentity } from '@corral/recipes';
 import { addressTowards, ownHostAddresses, withConfigScope } from '@corral/recipes/internal';
 import { networkProbes } from '@corral/registry/internal';
-import { isGuest } from '../connection/guest.js';
+import { isGuest, ownLane } from '../connection/guest.js';
 import type { ServerActivity } from '../lifecycle/server-activity.js';
 import type { Ports } from '../ports/ports.js';
 import type { RegistrarParts } from './registrar.js';
@@ -48,7 +48,7 @@ export function registrarParts(
     },
     activity,
     probes: networkProbes,
-    isGuest: isGuest(),
+    isGuest: isGuest() && ownLane() === undefined,
     addressTowardsEnsemble: (mayListenOnLoopback) => addressTowards(connection.servers, { mayListenOnLoopback }),
     timers: systemTimers,
     log,

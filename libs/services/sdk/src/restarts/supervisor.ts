@@ -1,12 +1,14 @@
 import { logWarnings as log } from '@corral/client/internal';
 import type { ConfigSnapshot } from '@corral/live-config';
 import { type FlagMeter, type Reservations, withdrawalOf } from '@corral/live-config/internal';
-import { messageOf } from '@corral/primitives';
+import { messageOf, ordinaryServiceOf, placeInLane } from '@corral/primitives';
 import { pauseUnlessAborted } from '@corral/timing';
 import type { ChildProcess } from 'node:child_process';
 import { isDeepStrictEqual } from 'node:util';
 import type { ConfigIssue } from '../config/config-errors.js';
-import { isGuest } from '../connection/guest.js';
+import { isGuest, ownLane } from '../connection/guest.js';
+import { LaneClaim } from '../lanes/lane-claim.js';
+import { profilesInLane } from '../lanes/lane-profiles.js';
 import type { FullSubscription } from '../ports/ports.js';
 import type { OwnConnection } from '../variables/own-connection.js';
 import { checkIsReleased } from '../variables/read-variables.js';
@@ -90,8 +92,18 @@ export class Supervisor {
       this.#subscription?.close?.({ isFailure }),
       this.#application?.stop(this.#stopSignal),
     ]);
+    if (!isFailure) await this.#leaveLane();
     await this.#own.connection.close();
     return exit ?? (this.#stopSignal === undefined ? { code: 1 } : exitBy(this.#stopSignal));
+  }
+
+  /** The application keeps its claim when it stops, so that the calls of its lane do not reach the old code during a restart. */
+  async #leaveLane(): Promise<void> {
+    const [lane, service] = [ownLane(), this.#status?.service];
+    if (lane === undefined || service === undefined) return;
+    const { api, connection, identity } = this.#own;
+    const instance = placeInLane({ service: ordinaryServiceOf(service), id: identity.name, address: '' }, lane);
+    await new LaneClaim(instance, { registry: api.registry, timers: connection.clock, log }).release();
   }
 
   /** A first SIGTERM or SIGINT drains the application. Every other signal goes straight to it. */
@@ -148,7 +160,7 @@ export class Supervisor {
     return new Stagger({
       api,
       config: { ...config, instanceId: identity.name },
-      instance: service === undefined ? undefined : { service, id: identity.name },
+      instance: service === undefined || isGuest() ? undefined : { service, id: identity.name },
       host: { clock: connection.clock, random: Math.random },
       isGuest: isGuest(),
       logger: log,
@@ -260,7 +272,9 @@ export class Supervisor {
   }
 
   async #areOutdated(variables: Variables): Promise<boolean> {
-    const { application, namespace, profiles } = this.#own.config;
+    const { application, namespace, profiles: named } = this.#own.config;
+    const lane = ownLane();
+    const profiles = lane === undefined ? named : profilesInLane(named, lane);
     return this.#own.api.config
       .effective({ namespace, application, profiles })
       .then((stable) => !isDeepStrictEqual(this.#environment.visible(variablesOf(stable)), variables))

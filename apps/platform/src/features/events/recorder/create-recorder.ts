@@ -1,7 +1,7 @@
 import { EVENT_PATHS, prepareEvents } from '@corral/api/internal';
 import { type Client, ConnectionLossError, isConnected } from '@corral/client';
 import { PlatformJob, type Term } from '@corral/presence';
-import { describeError, type Logger } from '@corral/primitives';
+import { describeError, isLanesService, type Logger } from '@corral/primitives';
 import { JOBS_PATH } from '@corral/recipes/internal';
 import type { Registry } from '@corral/registry';
 import { pauseUnlessAborted } from '@corral/timing';
@@ -40,8 +40,9 @@ export function createRecorder(client: Client, registry: Registry, options: Reco
     ...[journalSource, inboxSource, platformSource, jobSource(layout)],
   ];
   const reader = new FactReader(client, sources, departures, logger);
-  registry.onInstanceRead = (instance, { stat }, path = layout.instance(instance.service, instance.id)) =>
-    reader.offer(new InstanceObservation(path, instances, instance, stat));
+  registry.onInstanceRead = (instance, { stat }, path = layout.instance(instance.service, instance.id)) => {
+    if (!isLanesService(instance.service)) reader.offer(new InstanceObservation(path, instances, instance, stat));
+  };
   const roots = [
     ...[layout.root, `${layout.stateRoot}/records`, layout.availabilities],
     ...[configRoot, ...GROUP_ROOTS, JOBS_PATH, EVENT_PATHS.journal],

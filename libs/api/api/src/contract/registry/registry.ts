@@ -1,3 +1,4 @@
+import { isLaneName, LANE_RULE } from '@corral/primitives';
 import type {
   CallGraph,
   CheckReport,
@@ -7,6 +8,7 @@ import type {
   ServiceUpdate,
 } from '@corral/registry';
 import type { InputClass } from '../input/input-fields.js';
+import type { NameRule } from '../input/names.js';
 import {
   type CallOptions,
   checkRequest,
@@ -26,7 +28,7 @@ import {
   type UpdateInstanceDto,
   WatchFilterDto,
 } from './inputs.js';
-import type { ServiceCounts, ServiceList } from './responses.js';
+import type { LaneList, RemovedLane, ServiceCounts, ServiceList } from './responses.js';
 
 export interface ServiceRef {
   readonly service: string;
@@ -46,6 +48,10 @@ export interface RegistryOperations {
    * second.
    */
   readonly confirmations: Operation<InstanceRef, DrainReport>;
+  /** Lists the processes of all lanes, including those that have crashed. */
+  readonly lanes: Operation<Nothing, LaneList>;
+  /** Ends a lane, so that its requests go to the ordinary instances. Its processes keep running. The call is idempotent. */
+  readonly removeLane: Operation<{ readonly lane: string }, RemovedLane>;
   readonly registerStatic: Operation<InstanceRef & StaticInstanceDto, ServiceInstance>;
   readonly deregisterStatic: Operation<InstanceRef, void>;
   readonly changeAvailability: Operation<InstanceRef & OperatorChangeDto, ServiceInstance>;
@@ -104,12 +110,13 @@ export interface RegistryApi extends RegistryOperations {
 
 export const REGISTRY_SERVICE = 'corral.registry.v1.Registry';
 export const SERVICE_PATH = '/v1/registry/services/{service}';
+const LANE_NAME: NameRule = { rule: LANE_RULE, accepts: isLaneName };
 const SURVEY = { role: 'reader', waitMs: (): number => 1000 } as const;
 
 export const REGISTRY: Feature<RegistryOperations> = {
   name: 'registry',
   grpcService: REGISTRY_SERVICE,
-  names: { service: INSTANCE_NAME, id: INSTANCE_NAME, check: INSTANCE_NAME },
+  names: { service: INSTANCE_NAME, id: INSTANCE_NAME, check: INSTANCE_NAME, lane: LANE_NAME },
   operations: {
     services: {
       id: 'listServices',
@@ -150,6 +157,22 @@ export const REGISTRY: Feature<RegistryOperations> = {
       grpc: 'GetDrainConfirmations',
       on: theService,
       ...SURVEY,
+    },
+    lanes: {
+      id: 'listLanes',
+      summary: 'List the processes of all lanes',
+      http: 'GET /v1/registry/lanes',
+      role: 'reader',
+      on: anyGrant,
+    },
+    removeLane: {
+      id: 'removeLane',
+      summary: 'End a lane, so that its requests go to the ordinary instances',
+      description: 'The token needs the role writer on the lanes of every service that the lane has.',
+      http: 'DELETE /v1/registry/lanes/{lane}',
+      role: 'writer',
+      on: anyGrant,
+      effect: 'idempotent',
     },
     registerStatic: {
       id: 'registerStaticInstance',

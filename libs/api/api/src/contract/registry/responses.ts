@@ -1,4 +1,4 @@
-import type { CheckState, InstanceHealth, ServiceInstance } from '@corral/registry';
+import type { CheckState, InstanceHealth, LaneMember, ServiceInstance } from '@corral/registry';
 
 /** An instance whose lease was not renewed. */
 export interface GoneInstance {
@@ -12,6 +12,17 @@ export interface HeartbeatsReport {
   readonly renewed: number;
   /** Instances whose lease has ended; register them again. */
   readonly gone: readonly GoneInstance[];
+}
+
+/** The processes of all lanes, for the services that the caller may read. */
+export interface LaneList {
+  readonly members: readonly LaneMember[];
+}
+
+/** The outcome of removing a lane. */
+export interface RemovedLane {
+  /** The services that the lane had. The list is empty if there was no such lane. */
+  readonly services: readonly string[];
 }
 
 /** A list of service names. */

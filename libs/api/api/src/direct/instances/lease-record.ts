@@ -46,7 +46,9 @@ export interface LeaseRecord {
   readonly isStatusFromHolder?: true | undefined;
 }
 
-const LEASE_ID = /^[\w-]{1,64}$/u;
+const LEASE_ID = /^(?:lane\.)?[\w-]{1,64}$/u;
+/** A platform of 0.7.0 ignores a lease whose id has a dot. It would otherwise restore the instance of a lane among the ordinary services. */
+export const LANE_LEASE_PREFIX = 'lane.';
 
 /** Whether the text can name the znode of a record. */
 export function isLeaseId(text: string): boolean {

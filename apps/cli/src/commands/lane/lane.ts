@@ -1,0 +1,71 @@
+import type { Command } from '@commander-js/extra-typings';
+import { isLaneName, LANE_RULE } from '@corral/primitives';
+import type { LaneMember } from '@corral/registry';
+import { type DefineCommand, notes } from '../../command-line/command-table.js';
+import { UsageError } from '../../command.js';
+import { outputOption, show } from '../../output/output-option.js';
+import { viaPlatform } from '../../platform/platform-options.js';
+import { tableOf } from '../../print-lines.js';
+import { withRegistry } from '../service/with-registry.js';
+
+const LANE = 'the name of the lane, such as pr-42';
+const PORT_MAX = 65_535;
+
+/** `corral lane list|remove|proxy` */
+export const lane: DefineCommand = (group) => {
+  viaPlatform(group.command('list', { isDefault: true }))
+    .summary('list the processes of all lanes (the default)')
+    .description('List the processes of all lanes. The calls of a lane fail while none of its processes serves.')
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral lane list'] }))
+    .action(async (options) => {
+      const { members } = await withRegistry(options, (registry) => registry.lanes());
+      return show(options, members, () => linesOf(members));
+    });
+  viaPlatform(group.command('remove'))
+    .summary('end a lane')
+    .description('End a lane, so that its requests go to the ordinary instances. Its processes and its profile stay.')
+    .argument('<lane>', LANE)
+    .addOption(outputOption())
+    .addHelpText('after', notes({ examples: ['corral lane remove pr-42'] }))
+    .action(async (name, options) => {
+      const removed = await withRegistry(options, (registry) => registry.removeLane({ lane: name }));
+      const { services } = removed;
+      return show(options, removed, () => [
+        services.length === 0 ? `there is no lane ${name}` : `removed lane ${name} from ${services.join(', ')}`,
+      ]);
+    });
+  defineProxy(group);
+};
+
+function defineProxy(group: Command): void {
+  viaPlatform(group.command('proxy'))
+    .summary('serve a local port whose requests run in a lane')
+    .description(
+      'Pass the requests of a browser on to a service, and name the lane in each. It runs until it is stopped.',
+    )
+    .argument('<lane>', LANE)
+    .argument('<service>', 'the service that gets the requests, such as the gateway')
+    .option('--port <port>', 'the port on 127.0.0.1', '8042')
+    .addHelpText('after', notes({ examples: ['corral lane proxy pr-42 gateway'] }))
+    .action(async (name, service, { port: portText, ...options }) => {
+      if (!isLaneName(name)) throw new UsageError(`the lane ${LANE_RULE}`);
+      const port = /^\d{1,5}$/.test(portText) ? Number(portText) : 0;
+      if (port < 1 || port > PORT_MAX) throw new UsageError(`--port must be a number from 1 to ${PORT_MAX}`);
+      await (await import('./proxy.js')).serveProxy({ lane: name, port, service }, options);
+    });
+}
+
+function stateOf({ reason, state }: LaneMember): string {
+  if (state === 'missing') return 'crashed or starting';
+  return state === 'serving' ? state : `not serving: ${reason}`;
+}
+
+function linesOf(members: readonly LaneMember[]): string[] {
+  if (members.length === 0) return ['there are no lanes; start a process with CORRAL_LANE to make one'];
+  const rows = members.map((member) => {
+    const { address, id, lane: name, port, service } = member;
+    return [name, service, stateOf(member), id, port === undefined ? address : `${address}:${port}`];
+  });
+  return tableOf([['lane', 'service', 'state', 'process', 'address'], ...rows]);
+}

@@ -1,0 +1,24 @@
+import { isLaneName } from '@corral/primitives';
+/** Reads and writes the lane in the header `baggage` of https://www.w3.org/TR/baggage/. */
+
+export const BAGGAGE = 'baggage';
+const KEY = 'corral-lane';
+
+const keyOf = (member: string): string => member.split('=', 1)[0]!.trim();
+
+/** Returns the lane that a header names. A name that no lane can have counts as none, because it could select no instance. */
+export function laneInBaggage(header: unknown): string | undefined {
+  if (Array.isArray(header)) return laneInBaggage(header.join(','));
+  if (typeof header !== 'string' || !header.includes(KEY)) return undefined;
+  const member = header.split(',').find((each) => keyOf(each) === KEY);
+  const value = member?.slice(member.indexOf('=') + 1).split(';', 1)[0]!;
+  const lane = member?.includes('=') === true ? value?.trim() : undefined;
+  return isLaneName(lane) ? lane : undefined;
+}
+
+/** Returns a header that names the lane, and has the other members of `header` unchanged. */
+export function baggageWithLane(header: string | null | undefined, lane: string): string {
+  if (laneInBaggage(header) === lane) return header!;
+  const others = (header ?? '').split(',').filter((member) => member.trim() !== '' && keyOf(member) !== KEY);
+  return [...others, `${KEY}=${lane}`].join(',');
+}

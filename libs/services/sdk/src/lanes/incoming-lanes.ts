@@ -1,0 +1,42 @@
+/** Lets every HTTP server of the process serve a request in the lane that it names, so that the calls of its handler stay in that lane. */
+import { BAGGAGE, beginVisit, laneInBaggage, type LaneVisit, runInVisit } from '@corral/registry/internal';
+import { subscribe } from 'node:diagnostics_channel';
+import type { EventEmitter } from 'node:events';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+
+interface RequestStart {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly server: Server;
+}
+
+const visitsByRequest = new WeakMap<object, LaneVisit | undefined>();
+const wrappedServers = new WeakSet<Server>();
+let isSubscribed = false;
+
+/** The function is idempotent. A server is changed only by its first request in a lane. */
+export function serveRequestsInLanes(): void {
+  if (!isSubscribed) subscribe('http.server.request.start', (message) => noteRequest(message as RequestStart));
+  isSubscribed = true;
+}
+
+function noteRequest({ request, response, server }: RequestStart): void {
+  const lane = laneInBaggage(request.headers[BAGGAGE]);
+  if (lane === undefined) return;
+  const { end, visit } = beginVisit(lane);
+  if (visit === undefined) return;
+  visitsByRequest.set(request, visit);
+  // A pipelined response has no event of its own when its client leaves, but its request has.
+  response.once('close', end);
+  request.once('close', () => request.socket.destroyed && end());
+  // The events of a body come from the connection, which belongs to no lane.
+  for (const message of [request, response]) emitInVisit(message, () => visit);
+  if (!wrappedServers.has(server)) emitInVisit(server, (first) => visitsByRequest.get(first as object));
+  wrappedServers.add(server);
+}
+
+function emitInVisit(emitter: EventEmitter, visitOf: (firstArgument: unknown) => LaneVisit | undefined): void {
+  const emit = emitter.emit.bind(emitter);
+  emitter.emit = (event: string | symbol, ...args: unknown[]): boolean =>
+    runInVisit(visitOf(args[0]), () => emit(event, ...args));
+}
