@@ -3,6 +3,7 @@ import { type Api, directApi, type RemoteApi, remoteApi } from '@corral/api';
 import type { Client } from '@corral/client';
 import type { KeyRing } from '@corral/live-config';
 import type { Logger } from '@corral/primitives';
+import { ownLane } from '@corral/sdk/internal';
 import { hostname } from 'node:os';
 import { ownHostName } from '@corral/recipes/internal';
 import { CommandFailedError, UsageError } from '../../command.js';
@@ -28,6 +29,7 @@ export async function startRun(given: RunFlags, command: readonly string[]): Pro
   const address = flags.address ?? (service === undefined ? '127.0.0.1' : await ownAddress(flags));
   const place = { address, hostname: hostname(), host: flags.host ?? ownHostName(), pid: process.pid };
   if (!flags.mesh) return runWith(flags, urls, runOptionsOf(flags, command, place));
+  if (ownLane() !== undefined) throw new UsageError('the mesh knows no lanes; use --upstream, or unset CORRAL_LANE');
   const { withSidecar } = await import('./mesh-sidecar.js');
   return withSidecar({ flags, command, place, urls }, (settings) => runWith(flags, urls, settings));
 }
