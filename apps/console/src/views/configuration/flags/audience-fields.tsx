@@ -33,41 +33,13 @@ export function AudienceFields({
     <>
       <Input.Wrapper label="Rules" description="These users always get the feature while it is on">
         <Stack gap="xs" mt={6} align="stretch">
-          {rows.map(({ attribute, operator, typed = '', values }, index) => (
-            <Group key={index} gap="xs" align="flex-start">
-              <TextInput
-                aria-label="Attribute"
-                placeholder="Attribute, such as tenant"
-                value={attribute}
-                onChange={(event) => change(index, { attribute: event.currentTarget.value })}
-                flex="1 1 150px"
-              />
-              <Select
-                aria-label="Comparison"
-                data={OPERATORS}
-                value={operator}
-                allowDeselect={false}
-                onChange={(next) => change(index, { operator: next as RuleRow['operator'] })}
-                w={125}
-              />
-              <Group gap={4} wrap="nowrap" flex="2 1 220px" miw={0}>
-                <TagsInput
-                  aria-label="Values"
-                  placeholder={values.length === 0 ? 'Values, such as acme' : ''}
-                  value={[...values]}
-                  onChange={(next) => change(index, { values: next })}
-                  searchValue={typed}
-                  onSearchChange={(text) => change(index, { typed: text })}
-                  isDuplicate={(value, all) => all.includes(value)}
-                  flex={1}
-                  miw={0}
-                />
-                <CloseButton
-                  aria-label="Remove the rule"
-                  onClick={() => onChange({ ...draft, rows: rows.filter((_row, i) => i !== index) })}
-                />
-              </Group>
-            </Group>
+          {rows.map((row, index) => (
+            <RuleFields
+              key={index}
+              row={row}
+              onChange={(fields) => change(index, fields)}
+              onRemove={() => onChange({ ...draft, rows: rows.filter((each) => each !== row) })}
+            />
           ))}
           <Group>
             <Button size="xs" variant="default" leftSection={<Icon path={mdiPlus} />} onClick={add}>
@@ -90,5 +62,48 @@ export function AudienceFields({
         styles={{ wrapper: { maxWidth: 140 } }}
       />
     </>
+  );
+}
+
+interface RuleFieldsProps {
+  readonly row: RuleRow;
+  readonly onChange: (fields: Partial<RuleRow>) => void;
+  readonly onRemove: () => void;
+}
+
+function RuleFields({ row, onChange, onRemove }: RuleFieldsProps): React.JSX.Element {
+  const { attribute, operator, typed = '', values } = row;
+  return (
+    <Group gap="xs" align="flex-start">
+      <TextInput
+        aria-label="Attribute"
+        placeholder="Attribute, such as tenant"
+        value={attribute}
+        onChange={(event) => onChange({ attribute: event.currentTarget.value })}
+        flex="1 1 150px"
+      />
+      <Select
+        aria-label="Comparison"
+        data={OPERATORS}
+        value={operator}
+        allowDeselect={false}
+        onChange={(next) => onChange({ operator: next as RuleRow['operator'] })}
+        w={125}
+      />
+      <Group gap={4} wrap="nowrap" flex="2 1 220px" miw={0}>
+        <TagsInput
+          aria-label="Values"
+          placeholder={values.length === 0 ? 'Values, such as acme' : ''}
+          value={[...values]}
+          onChange={(next) => onChange({ values: next })}
+          searchValue={typed}
+          onSearchChange={(text) => onChange({ typed: text })}
+          isDuplicate={(value, all) => all.includes(value)}
+          flex={1}
+          miw={0}
+        />
+        <CloseButton aria-label="Remove the rule" onClick={onRemove} />
+      </Group>
+    </Group>
   );
 }

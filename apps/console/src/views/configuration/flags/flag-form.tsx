@@ -1,6 +1,6 @@
 import { applyFlagStep, type ConfigValue, describeFlag, settingsOf } from '@corral/serving/rules';
 import { Alert, Button, Fieldset, Group, Skeleton, Stack, Switch, Text, TextInput } from '@mantine/core';
-import { lazy, Suspense, useState } from 'react';
+import { type Dispatch, lazy, type SetStateAction, Suspense, useState } from 'react';
 import type { KeyEdit, ListedFlag } from '../../../common/api/types.js';
 import { CodeEditor } from '../../../common/editor/lazy.js';
 import { Form, openForm } from '../../../common/ui/form.js';
@@ -110,23 +110,12 @@ function FlagForm({ target, flag, kept, close }: FlagFormProps): React.JSX.Eleme
       {json !== undefined ? (
         <CodeEditor label="Definition" format="json" value={json} {...(target.mayWrite && { onChange: setJson })} />
       ) : (
-        <Fieldset variant="unstyled" disabled={!target.mayWrite} miw={0}>
-          <Stack>
-            <Switch
-              label="On"
-              description="A flag that is off keeps its rules and its share"
-              checked={draft.isOn}
-              onChange={(event) => setDraft({ ...draft, isOn: event.currentTarget.checked })}
-            />
-            {settings?.audience === undefined ? (
-              <Text size="sm">
-                This flag has more than simple rules and a share, so those can be edited only as JSON.
-              </Text>
-            ) : (
-              <AudienceFields draft={draft} onChange={setDraft} />
-            )}
-          </Stack>
-        </Fieldset>
+        <SettingFields
+          draft={draft}
+          onChange={setDraft}
+          isSimple={settings?.audience !== undefined}
+          isDisabled={!target.mayWrite}
+        />
       )}
       <Alert color={fault === undefined ? 'cyan' : 'yellow'} p="xs" role="status" style={{ overflowWrap: 'anywhere' }}>
         {fault ?? `${change === undefined ? 'The flag is' : 'The flag will be'}: ${describeFlag(value)}`}
@@ -135,5 +124,33 @@ function FlagForm({ target, flag, kept, close }: FlagFormProps): React.JSX.Eleme
         <TryUser name={name} value={value ?? released ?? false} />
       </Suspense>
     </Form>
+  );
+}
+
+interface SettingFieldsProps {
+  readonly draft: FlagDraft;
+  readonly onChange: Dispatch<SetStateAction<FlagDraft>>;
+  /** Whether the flag has nothing but simple rules and a share. */
+  readonly isSimple: boolean;
+  readonly isDisabled: boolean;
+}
+
+function SettingFields({ draft, onChange, isSimple, isDisabled }: SettingFieldsProps): React.JSX.Element {
+  return (
+    <Fieldset variant="unstyled" disabled={isDisabled} miw={0}>
+      <Stack>
+        <Switch
+          label="On"
+          description="A flag that is off keeps its rules and its share"
+          checked={draft.isOn}
+          onChange={(event) => onChange({ ...draft, isOn: event.currentTarget.checked })}
+        />
+        {!isSimple ? (
+          <Text size="sm">This flag has more than simple rules and a share, so those can be edited only as JSON.</Text>
+        ) : (
+          <AudienceFields draft={draft} onChange={onChange} />
+        )}
+      </Stack>
+    </Fieldset>
   );
 }

@@ -2,7 +2,7 @@ import { Button, Checkbox, Skeleton, Stack, Text } from '@mantine/core';
 import { mdiPlus } from '@mdi/js';
 import { useMemo } from 'react';
 import { useMay } from '../../../common/access/identity.js';
-import type { EffectiveKey, KeyTable } from '../../../common/api/types.js';
+import type { EffectiveKey, KeyTable, ListedFlag } from '../../../common/api/types.js';
 import { type Column, Table } from '../../../common/table/table.js';
 import { Empty } from '../../../common/ui/empty.js';
 import { Icon } from '../../../common/ui/icon.js';
@@ -179,15 +179,7 @@ function columnsOf({ flip: onFlip, open, target }: RowActions, drafts: KeyDrafts
       cell: (row) => (
         <>
           {row.flag && !row.draft ? (
-            <Line>
-              <FlagSwitch flag={row.flag} target={target} />
-              <KeyValue text={row.flag.summary} />
-              {row.flag.stale !== undefined && (
-                <Tag color="yellow" title={row.flag.stale}>
-                  stale
-                </Tag>
-              )}
-            </Line>
+            <FlagCell flag={row.flag} target={target} />
           ) : (
             <ValueCell {...row} onFlip={drafts && onFlip} />
           )}
@@ -225,6 +217,20 @@ function columnsOf({ flip: onFlip, open, target }: RowActions, drafts: KeyDrafts
         ),
     },
   ];
+}
+
+function FlagCell({ flag, target }: { readonly flag: ListedFlag; readonly target: FlagTarget }): React.JSX.Element {
+  return (
+    <Line>
+      <FlagSwitch flag={flag} target={target} />
+      <KeyValue text={flag.summary} />
+      {flag.stale !== undefined && (
+        <Tag color="yellow" title={flag.stale}>
+          stale
+        </Tag>
+      )}
+    </Line>
+  );
 }
 
 function ValueCell({

@@ -121,7 +121,8 @@ function rulesIn(logic: ConfigValue): FlagRule[] | undefined {
   if (name === 'starts_with' || name === 'ends_with')
     return typeof given === 'string' ? [{ attribute, operator: name, value: given }] : undefined;
   const values = name === 'in' ? given : name === '==' || name === '===' ? [given] : undefined;
-  const isScalar = (value: unknown): boolean => ['string', 'number', 'boolean'].includes(typeof value);
+  const isScalar = (value: unknown): value is boolean | number | string =>
+    ['string', 'number', 'boolean'].includes(typeof value);
   if (!Array.isArray(values) || !values.every(isScalar)) return undefined;
   return values.map((value) => ({ attribute, operator: 'is', value: String(value) }));
 }
