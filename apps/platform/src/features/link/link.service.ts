@@ -26,6 +26,16 @@ import { ResumeQueue } from './resume-queue.js';
 /** The beginning of a message as Corral's clients write it. The rest of the text stays the same while a process is at rest. */
 const HEAD = /^\{"process": ?"([\w-]+)", ?"sequence": ?([1-9]\d{0,14}),/;
 
+/** Returns the validated follows that `given` repeats. After each stored report, a process repeats them with only `isReported` added. */
+function repeatedFollows(last: LinkMessageDto['follows'], given: unknown): Pick<LinkMessageDto, 'follows'> | undefined {
+  if (isSameJson(last, given)) return { follows: last };
+  if (last === undefined || !Array.isArray(given)) return undefined;
+  const follows = last.map((each, i) =>
+    (given[i] as typeof each)?.isReported === true ? { ...each, isReported: true } : each,
+  );
+  return isSameJson(follows, given) ? { follows } : undefined;
+}
+
 @Injectable()
 export class LinkService extends ApiService<LinkOperations> {
   @Inject(InstanceLeases) private readonly leases!: InstanceLeases;
@@ -70,12 +80,9 @@ export class LinkService extends ApiService<LinkOperations> {
   override readBody(inputClass: InputClass, body: unknown): LinkMessageDto {
     const { follows, instances, ...head } = (body ?? {}) as LinkMessageDto;
     const last = this.#links.get(head.process)?.lastMessage;
-    if (last !== undefined && isSameJson(last.follows, follows) && isSameJson(last.instances, instances))
-      return {
-        ...(super.readBody(inputClass, head) as LinkMessageDto),
-        follows: last.follows,
-        instances: last.instances,
-      };
+    const known = last && isSameJson(last.instances, instances) ? repeatedFollows(last.follows, follows) : undefined;
+    if (known !== undefined)
+      return { ...(super.readBody(inputClass, head) as LinkMessageDto), ...known, instances: last!.instances };
     const message = super.readBody(inputClass, body) as LinkMessageDto;
     if (new Set(message.follows?.map(({ key }) => key)).size < (message.follows?.length ?? 0))
       throw invalidField('follows', 'must have each key once');

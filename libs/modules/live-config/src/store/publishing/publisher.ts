@@ -246,7 +246,7 @@ export class Publisher {
   ): Promise<boolean> {
     const { preflight, reader } = this.#in;
     const candidate = { scope, release: record.release, draft };
-    const asking = preflight.ask(candidate, { awaitsSessions: isEmergency !== true }, signal);
+    const asking = preflight.ask(candidate, { awaitsSessions: isEmergency !== true, precedesRelease: true }, signal);
     const { report, silentApplications = [] } = (await asking.catch(unlessDenied)) ?? {};
     const { accepted = [], rejected = [], unknown = [] } = report ?? {};
     if (rejected.length > 0) {

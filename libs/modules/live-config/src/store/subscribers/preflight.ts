@@ -53,6 +53,8 @@ export interface PreflightOutcome {
 export interface Patience extends Pick<PreflightOptions, 'timeoutMs'> {
   /** Whether to wait longer for a silent application whose replicas have sessions, because its silence would refuse the release. */
   readonly awaitsSessions?: boolean;
+  /** Whether a release follows. The question is then withdrawn beside that release, so that its write does not delay it. */
+  readonly precedesRelease?: boolean;
 }
 
 /** A release that was checked but not made. */
@@ -83,7 +85,7 @@ export class Preflight {
 
   /** An instance whose validation is partial is asked too, because its rejection counts, as when a template cannot take a value. */
   async ask(candidate: PreflightSubject, patience: Patience, signal?: AbortSignal): Promise<PreflightOutcome> {
-    const { awaitsSessions = false, timeoutMs = TIMEOUT_MS } = patience;
+    const { awaitsSessions = false, precedesRelease = false, timeoutMs = TIMEOUT_MS } = patience;
     const { scope, release, draft } = candidate;
     const defaults = candidate.defaults && {
       release: candidate.defaults.release,
@@ -125,7 +127,8 @@ export class Preflight {
         }
       }
     } finally {
-      await Promise.all([...posted].map((path) => this.#withdraw(path, request)));
+      const withdrawn = Promise.all([...posted].map((path) => this.#withdraw(path, request)));
+      if (!precedesRelease) await withdrawn;
     }
     const report = reportOf(await this.#masked(acks, candidate, signal), id, (ack) => posted.has(questionOf(ack)));
     return { report, silentApplications: [...new Set(findUnvalidated(pending, acks, id).map(applicationOfAck))] };
