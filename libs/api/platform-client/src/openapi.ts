@@ -84,7 +84,7 @@ export interface paths {
   };
   readonly '/v1/config/namespaces/{namespace}/applications/{application}/keys/explain': {
     readonly post: {
-      readonly body: components['schemas']['RevealKeyDto'];
+      readonly body: components['schemas']['ExplainKeyDto'];
       readonly 200: {
         readonly name: string;
         readonly setBy: {
@@ -109,6 +109,28 @@ export interface paths {
           readonly document: string;
           readonly value: unknown;
         }[];
+        readonly instance?: {
+          readonly instanceId: string;
+          readonly incarnation?: string;
+          readonly host?: string;
+          readonly profiles: readonly string[];
+          readonly labels: { readonly [key: string]: string };
+          readonly release: number;
+          readonly defaultsRelease: number;
+          readonly unconfirmed?: boolean;
+          readonly restartPending?: boolean;
+          readonly waitingKeys?: readonly string[];
+          readonly hiddenVariables?: readonly string[];
+          readonly failed?: {
+            readonly error: string;
+            readonly needsRestart?: boolean;
+            readonly waitingKeys?: readonly string[];
+            readonly keyMissing?: boolean;
+            readonly release: number;
+            readonly defaultsRelease: number;
+          };
+          readonly owner?: string;
+        };
         readonly caveats: readonly string[];
         readonly resolved?: unknown;
         readonly referrers?: readonly { readonly scope: string; readonly name: string }[];
@@ -1127,6 +1149,7 @@ export interface components {
       readonly source: readonly components['schemas']['PortableKeyDto'][];
       readonly profiles?: readonly string[];
     };
+    readonly ExplainKeyDto: { readonly key: string; readonly profiles?: readonly string[]; readonly instance?: string };
     readonly RevealKeyDto: { readonly key: string; readonly profiles?: readonly string[] };
     readonly ChangeDto: {
       readonly profile?: string;
@@ -1353,6 +1376,7 @@ export interface components {
       readonly counts?: readonly components['schemas']['CountAnswerDto'][];
       readonly abilities?: components['schemas']['AbilitiesDto'];
       readonly putOff?: 'drained' | 'last-serving';
+      readonly hiddenVariables?: readonly string[];
       readonly revision: string;
       readonly profiles?: readonly string[];
       readonly incarnation?: string;
@@ -3341,6 +3365,8 @@ export interface components {
       readonly defaultsRelease: number;
       readonly unconfirmed?: boolean;
       readonly restartPending?: boolean;
+      readonly waitingKeys?: readonly string[];
+      readonly hiddenVariables?: readonly string[];
       readonly failed?: {
         readonly error: string;
         readonly needsRestart?: boolean;

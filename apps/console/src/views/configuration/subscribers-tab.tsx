@@ -1,4 +1,4 @@
-import { Stack, Text } from '@mantine/core';
+import { Button, Stack, Text } from '@mantine/core';
 import type { EndedSubscriber, Subscriber } from '../../common/api/types.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Ago } from '../../common/ui/ago.js';
@@ -7,7 +7,8 @@ import { Dot } from '../../common/ui/dot.js';
 import { Empty } from '../../common/ui/empty.js';
 import { Lines } from '../../common/ui/lines.js';
 import { shortenIds } from '../../common/ui/words.js';
-import { nameOf, type Scope } from './scope.js';
+import { openExplanation } from './explain-value.js';
+import { DEFAULTS, nameOf, type Scope } from './scope.js';
 import { useSubscribers } from './use-scopes.js';
 
 const COLUMNS: readonly Column<Subscriber>[] = [
@@ -50,6 +51,17 @@ const COLUMNS: readonly Column<Subscriber>[] = [
   },
 ];
 
+const explainColumnOf = (scope: Scope): Column<Subscriber> => ({
+  name: 'explain',
+  title: 'Values',
+  width: 100,
+  cell: (subscriber) => (
+    <Button size="compact-xs" variant="default" onClick={() => openExplanation(scope, subscriber)}>
+      Explain …
+    </Button>
+  ),
+});
+
 /** The instances that follow the configuration, and what each runs with. */
 export function SubscribersTab({ scope }: { readonly scope: Scope }): React.JSX.Element {
   const data = useSubscribers(scope);
@@ -79,7 +91,7 @@ function PresentSubscribers({
     <Table
       label="Subscribers"
       rows={subscribers ?? []}
-      columns={COLUMNS}
+      columns={scope.application === DEFAULTS ? COLUMNS : [...COLUMNS, explainColumnOf(scope)]}
       keyOf={({ instanceId }) => instanceId}
       textOf={({ instanceId, labels, profiles }) => [instanceId, ...profiles, labelsOf(labels)].join(' ')}
       sorting="state"

@@ -17,27 +17,33 @@ import {
 import { inBatches } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import { configProblem } from '../contract/config/config-problem.js';
-import type { RevealKeyDto } from '../contract/config/keys.js';
+import type { ExplainKeyDto } from '../contract/config/keys.js';
 import type { KeyExplanation, KeySetting } from '../contract/config/responses.js';
-import { ProblemError } from '../contract/problem.js';
+import { invalidField, ProblemError } from '../contract/problem.js';
 import type { DirectCall } from './calls.js';
+import { findSubscriber, processCaveatsOf, releaseCaveatOf } from './explain-instance.js';
 
 type Call = Pick<DirectCall, 'signal'>;
 
 /** @throws ProblemError */
 export async function explainKey(
   store: ConfigStore,
-  { key: name, profiles = [], ...target }: Scope & RevealKeyDto,
+  { instance: instanceId, key: name, profiles: given, ...target }: Scope & ExplainKeyDto,
   call: Call,
 ): Promise<KeyExplanation> {
+  if (instanceId !== undefined && given !== undefined)
+    throw invalidField('profiles', 'cannot be combined with an instance, which has its own');
+  const instance = instanceId === undefined ? undefined : await findSubscriber(store, target, instanceId, call);
+  const profiles = instance?.profiles ?? given ?? [];
   const rank = ({ profile }: StoredDocument): number =>
     profile === undefined ? -1 : profilesInEffect(profiles).indexOf(profile);
   const settings: KeySetting[] = [];
-  const caveats: string[] = [];
+  const caveats = instance === undefined ? [] : processCaveatsOf(instance, name);
   const levels = [];
   const { application, namespace } = target;
   for (const scope of application === undefined ? [{ namespace }] : [{ namespace }, { namespace, application }]) {
-    const { release, rollout } = await store.status(scope, call);
+    const status = await store.status(scope, call);
+    const release = instance?.[scope.application === undefined ? 'defaultsRelease' : 'release'] ?? status.release;
     const listed = await store.listDocuments(scope, { ...call, release });
     const wanted = listed.filter(({ profile }) => seesProfile(profiles, profile));
     const documents = await inBatches(wanted, (each) =>
@@ -55,16 +61,22 @@ export async function explainKey(
       if (valueIn(document, name) !== undefined)
         settings.unshift(await settingOf(store, { scope, release, document, name }, call));
     }
-    if (rollout !== undefined)
-      caveats.push(
-        `some instances run release ${rollout.release} of ${describeScope(scope)}, which is being rolled out`,
-      );
+    const { rollout } = status;
+    const caveat =
+      instance === undefined
+        ? rollout &&
+          `some instances run release ${rollout.release} of ${describeScope(scope)}, which is being rolled out`
+        : releaseCaveatOf(release, status);
+    if (caveat !== undefined) caveats.push(caveat);
   }
   const [setBy, ...overrides] = settings;
   const isShared = setBy?.document.split('/').at(-1) === SHARED_DOCUMENT;
   const value = isShared ? setBy.value : valueAt(mergeLevels(levels, profiles).values, name);
   if (value === undefined || setBy === undefined)
-    throw new ProblemError('not-found', [`${describeScope(target)} has no value ${name}`, ...caveats].join('; '));
+    throw new ProblemError(
+      'not-found',
+      [`${instanceId ?? describeScope(target)} has no value ${name}`, ...caveats].join('; '),
+    );
   if (isTree(value) && Object.keys(value).length > 0)
     throw new ProblemError(
       'not-found',
@@ -77,6 +89,7 @@ export async function explainKey(
     setBy,
     overrides,
     caveats,
+    ...(instance && { instance }),
     ...(!isDeepStrictEqual(resolved, setBy.value) && { resolved }),
     ...(referrers.length > 0 && { referrers }),
   };

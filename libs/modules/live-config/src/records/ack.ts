@@ -146,11 +146,20 @@ function readRejection<Failed extends RejectionReason>(failed: Failed): Failed {
 
 /** A subscriber as the API shows it. */
 export function withoutDetails({
-  details: _details,
+  details,
   facts: _facts,
   hosting: _hosting,
   resolvesReferences: _resolvesReferences,
   ...subscriber
 }: Ack): SubscriberInfo {
-  return subscriber;
+  const { hiddenVariables, waitingKeys } = details ?? {};
+  return {
+    ...subscriber,
+    ...(isNameList(waitingKeys) && { waitingKeys }),
+    ...(isNameList(hiddenVariables) && { hiddenVariables }),
+  };
 }
+
+/** Other programs may write a record, and their mistake must not fail those who read it. */
+const isNameList = (names: unknown): boolean =>
+  Array.isArray(names) && names.length > 0 && names.every((name) => typeof name === 'string');

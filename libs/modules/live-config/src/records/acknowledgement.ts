@@ -52,6 +52,8 @@ export interface Evidence {
   readonly abilities?: Abilities | undefined;
   /** Why the subscriber's restart waits: it is drained, or it is the last to serve while another is drained. */
   readonly putOff?: 'drained' | 'last-serving' | undefined;
+  /** The variables of the running release for which the environment of the process has another value, which wins. */
+  readonly hiddenVariables?: readonly string[] | undefined;
 }
 
 /** All that an acknowledgement says besides the releases that it names. */
@@ -122,6 +124,11 @@ const EVIDENCE_FIELDS: ReportFields<Omit<Evidence, 'isHarmed'>> = {
     kind: 'choice',
     choices: ['drained', 'last-serving'],
     description: 'Why its restart waits: it is drained, or it is the last to serve while another is drained',
+  },
+  hiddenVariables: {
+    kind: 'texts',
+    ...WAITING_KEYS,
+    description: 'The variables of its release for which its own environment has another value',
   },
 };
 

@@ -34,6 +34,8 @@ export interface Reservations {
   readonly isRestartPending?: boolean | undefined;
   /** The keys of all those values. */
   readonly pendingKeys?: readonly string[] | undefined;
+  /** The variables of the release for which the environment has another value. */
+  readonly hiddenVariables?: readonly string[] | undefined;
   /** Whether the program may not use some value. */
   readonly isUnconfirmed?: boolean | undefined;
 }

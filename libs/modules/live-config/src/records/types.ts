@@ -355,6 +355,10 @@ export interface SubscriberInfo {
   readonly unconfirmed?: boolean | undefined;
   /** Whether a value of this release or an earlier one waits for a restart. */
   readonly restartPending?: boolean | undefined;
+  /** The keys, sections or variables of those values. */
+  readonly waitingKeys?: readonly string[] | undefined;
+  /** The variables of its release for which its own environment has another value, which wins. */
+  readonly hiddenVariables?: readonly string[] | undefined;
   /** The release that the subscriber rejected, and why. */
   readonly failed?: SubscriptionFailure | undefined;
   /** The token with which the subscriber watches through a platform. Only the same token can acknowledge for it. */

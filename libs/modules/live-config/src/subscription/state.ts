@@ -188,7 +188,7 @@ export interface ProgramFacts {
 export function deriveStatus(
   state: SubscriptionState<unknown>,
   program: ProgramFacts,
-  { isRestartPending, isUnconfirmed, pendingKeys, restartReason }: Reservations,
+  { hiddenVariables = [], isRestartPending, isUnconfirmed, pendingKeys, restartReason }: Reservations,
   counts: Remarks['counts'],
 ): SubscriberStatus {
   const { health, phase, refused } = state;
@@ -215,6 +215,7 @@ export function deriveStatus(
       counts,
       abilities: { countsRequests: countsRequests && countProblem === undefined, countProblem, validates, declaration },
       putOff: program.putOff,
+      ...(hiddenVariables.length > 0 && { hiddenVariables: cutKeys(hiddenVariables) }),
       restartPending: isRestartPending === true || undefined,
       ...(pendingKeys && (failure ?? retracted) === undefined && { waitingKeys: cutKeys(pendingKeys) }),
       restarting: phase.name === 'applying' ? phase.isCanaryRestart : undefined,

@@ -216,6 +216,11 @@ export class Delivery implements ReleaseTarget {
     if (!stopping.aborted) void program.enter();
   }
 
+  /** The variables of the release in force for which the environment has another value. */
+  get hiddenVariables(): string[] {
+    return this.#environment.hidden(this.#current?.variables ?? {});
+  }
+
   async #startProcess(release: Release, output: Output, superseded: AbortSignal): Promise<void> {
     const { options, outputs, program, stopping } = this.#parts;
     const restore = outputs.write(output);

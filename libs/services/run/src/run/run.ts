@@ -112,7 +112,10 @@ export class Run {
     if (signal.aborted) return;
     this.#subscription = config && (await this.#subscribe(config, delivery));
     this.#subscription?.setHealthy(this.#isHealthy);
-    this.#subscription?.setReservations?.(() => ({ restartReason: delivery.hiddenChange }));
+    this.#subscription?.setReservations?.(() => ({
+      restartReason: delivery.hiddenChange,
+      hiddenVariables: delivery.hiddenVariables,
+    }));
     const started = this.#subscription?.started() ?? delivery.apply(NO_RELEASE, new AbortController().signal);
     this.#isStarted = await endsWithin(this.#clock, config ? timing.waitMs : Infinity, started, signal);
     if (!this.#isStarted && !delivery.hasBegun && !signal.aborted) {

@@ -94,7 +94,8 @@ export class PendingRestart {
 
   #reservationsOf(release: ConfigSnapshot): Reservations {
     const { pendingKeys, restartReason: reason, waiting } = this.#splits.get(release)!;
-    return { restartReason: reason, isRestartPending: waiting.length > 0, pendingKeys };
+    const hiddenVariables = this.#parts.variables && this.#parts.environment.hidden(variablesOf(release));
+    return { restartReason: reason, isRestartPending: waiting.length > 0, pendingKeys, hiddenVariables };
   }
 
   /** A release that changes nothing comes from a command that was run again, which must get the same answer. */

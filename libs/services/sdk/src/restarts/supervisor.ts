@@ -80,7 +80,10 @@ export class Supervisor {
         validators: [this.#check],
         apply: this.#apply,
       });
-      this.#subscription.setReservations((release) => this.#reservations.get(release) ?? {});
+      this.#subscription.setReservations((release) => ({
+        ...this.#reservations.get(release),
+        hiddenVariables: this.#environment.hidden(variablesOf(release)),
+      }));
       await pauseUnlessAborted(clock, Infinity, signal);
     } catch (error) {
       if (this.#stopSignal === undefined && this.#application?.exitCode !== 0)

@@ -93,17 +93,18 @@ export class Environment {
 
   /** Returns why a release is not applied, if it changes a variable that the environment hides. */
   hiddenChange(before: Variables, after: Variables): RejectionReason | undefined {
-    const names = this.#hidden(after).filter((name) => before[name] !== after[name]);
+    const names = this.hidden(after).filter((name) => before[name] !== after[name]);
     return names.length === 0 ? undefined : hiddenReason(names);
   }
 
   /** The values may be secrets, so only the names are logged. */
   logHidden(variables: Variables, log: Logger): void {
-    const names = this.#hidden(variables).join(',');
+    const names = this.hidden(variables).join(',');
     if (names !== '') log('warn', 'the environment hides variables of the release', { names });
   }
 
-  #hidden(variables: Variables): string[] {
+  /** Returns the names of the variables for which the environment has another value. */
+  hidden(variables: Variables): string[] {
     return Object.keys(variables).filter(
       (name) => Object.hasOwn(this.#own, name) && this.#own[name] !== variables[name],
     );

@@ -1,5 +1,6 @@
-import type { Command } from '@commander-js/extra-typings';
+import { type Command, Option } from '@commander-js/extra-typings';
 import type { KeySetting } from '@corral/api';
+import type { SubscriberInfo } from '@corral/live-config';
 import { checkScope } from '@corral/live-config/internal';
 import { notes } from '../../../command-line/command-table.js';
 import { listed } from '../../../command-line/parsers.js';
@@ -15,17 +16,21 @@ export function defineExplain(parent: Command): void {
     )
     .argument('<name>', 'such as db.url')
     .option('--profiles <names>', 'as instances with these profiles see it', listed)
+    .addOption(
+      new Option('--instance <name>', 'as this subscriber has it, and why it may use another').conflicts('profiles'),
+    )
     .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral config explain shop/web name'] }))
     .action(async (scope, name, options) => {
       const explanation = await withStore(options, (store) =>
-        store.explainKey({ ...checkScope(scope), profiles: options.profiles, key: name }),
+        store.explainKey({ ...checkScope(scope), profiles: options.profiles, instance: options.instance, key: name }),
       );
-      const { caveats, overrides, referrers = [], resolved, setBy } = explanation;
+      const { caveats, instance, overrides, referrers = [], resolved, setBy } = explanation;
       await show(options, explanation, () =>
         [
           `${name} = ${JSON.stringify(setBy.value)}`,
           ...(resolved === undefined ? [] : [`  resolves to ${JSON.stringify(resolved)}`]),
+          ...(instance === undefined ? [] : [`  ${describeInstance(instance)}`]),
           `  set in ${inWords(setBy)}`,
           ...overrides.map((setting) => `  overrides ${JSON.stringify(setting.value)} in ${inWords(setting)}`),
           ...referrers.map((referrer) => `  used by ${referrer.name} in ${referrer.scope}`),
@@ -33,6 +38,12 @@ export function defineExplain(parent: Command): void {
         ].map(printable),
       );
     });
+}
+
+function describeInstance({ defaultsRelease, instanceId, profiles, release }: SubscriberInfo): string {
+  const defaults = defaultsRelease === 0 ? '' : ` and release ${defaultsRelease} of the defaults`;
+  const own = profiles.length === 0 ? 'no profile' : `the profiles ${profiles.join(', ')}`;
+  return `${instanceId} runs release ${release}${defaults}, with ${own}`;
 }
 
 function inWords({ author, comment, createdAtMs, document, release, scope, source }: KeySetting): string {

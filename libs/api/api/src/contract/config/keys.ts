@@ -165,6 +165,15 @@ export class RevealKeyDto {
   readonly profiles?: readonly string[];
 }
 
+export class ExplainKeyDto extends RevealKeyDto {
+  @NameField({
+    description: 'Explains the value that this subscriber has, with its profiles and its releases',
+    optional: true,
+    example: 'web-1',
+  })
+  readonly instance?: string;
+}
+
 export class KeySearchQuery {
   @TextField({ description: 'A part of a name or value; case is ignored', min: 1, max: 256, example: 'db-1' })
   readonly text!: string;
@@ -177,7 +186,7 @@ export class KeySearchQuery {
 export interface KeyOperations {
   readonly keys: Operation<Scope & KeysQuery, KeyTable>;
   readonly compareKeys: Operation<Scope & CompareKeysDto, KeyComparison>;
-  readonly explainKey: Operation<Scope & RevealKeyDto, KeyExplanation>;
+  readonly explainKey: Operation<Scope & ExplainKeyDto, KeyExplanation>;
   readonly revealKey: Operation<Scope & RevealKeyDto, RevealedKey>;
   readonly searchKeys: Operation<KeySearchQuery, KeyMatches>;
 }
@@ -207,7 +216,7 @@ export const KEY_OPERATIONS: Feature<KeyOperations>['operations'] = {
     summary:
       'Get the document and the release that set a key, what it overrides, and who refers to it; secrets are masked',
     http: `POST ${SCOPE_PATH}/keys/explain`,
-    input: RevealKeyDto,
+    input: ExplainKeyDto,
     role: 'reader',
     on: theNamespace,
     effect: 'reads',

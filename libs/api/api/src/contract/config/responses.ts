@@ -68,6 +68,8 @@ export interface KeyExplanation {
   readonly setBy: KeySetting;
   /** The settings that it overrides, the strongest first. */
   readonly overrides: readonly KeySetting[];
+  /** The subscriber whose value is explained, if the request has named one. */
+  readonly instance?: SubscriberInfo | undefined;
   /** What may make instances see another value. */
   readonly caveats: readonly string[];
   /** The value with its references resolved and its secrets masked, if it has references. */

@@ -81,7 +81,12 @@ export interface ConfigSubscriptionHandle extends AsyncDisposable {
   /** Says why the process cannot count its requests, which plans and outcomes then show. `undefined` says that it can again. */
   setCountProblem?(problem: string | undefined): void;
   /** Lets the process say that it runs a release, but cannot use all of its values. @hidden */
-  setReservations?(reservationsOf: () => { readonly restartReason?: RejectionReason | undefined }): void;
+  setReservations?(
+    reservationsOf: () => {
+      readonly restartReason?: RejectionReason | undefined;
+      readonly hiddenVariables?: readonly string[];
+    },
+  ): void;
   /** Says which drain holds back the restart of the process, or `undefined` if none does any more. @hidden */
   setPutOff?(reason: 'drained' | 'last-serving' | undefined): void;
   /** Whether a gate is reading the counts now. A process that has to fetch its counts should then do so every second. */
