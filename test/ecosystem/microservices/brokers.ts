@@ -48,7 +48,9 @@ const rabbitmq: Start = async (folder, port, [mapperPort, nodePort]) => {
     RABBITMQ_NODE_IP_ADDRESS: '127.0.0.1',
     RABBITMQ_NODE_PORT: String(port),
     RABBITMQ_DIST_PORT: String(nodePort),
-    RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: '-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}',
+    // Schedulers that wait by spinning make the start take minutes on a busy machine.
+    RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS:
+      '+S 1 +sbwt none +sbwtdcpu none +sbwtdio none -start_epmd false -kernel inet_dist_use_interface {127,0,0,1}',
     RABBITMQ_MNESIA_BASE: folder,
     RABBITMQ_LOG_BASE: folder,
     RABBITMQ_LOGS: '-',

@@ -134,7 +134,7 @@ async function untilStoresMore(consumer: TestProcess): Promise<void> {
 }
 
 /** Ends the load. Every handler that has begun must have ended with an open database, and a backlog must have lost nothing. */
-async function expectNoLoss({ hasBacklog }: Source, producer: TestProcess, ...consumers: TestProcess[]): Promise<void> {
+async function expectNoLoss({ broker, hasBacklog }: Source, producer: TestProcess, ...consumers: TestProcess[]): Promise<void> {
   producer.signal('SIGUSR2');
   await producer.untilOutput(/^all are sent$/m);
   const missing = async (): Promise<string[]> => {
@@ -143,7 +143,10 @@ async function expectNoLoss({ hasBacklog }: Source, producer: TestProcess, ...co
     return expected.filter((id) => !stored.has(id));
   };
   await until('every message is stored', missing, ({ length }) => length === 0);
-  expect(printed(/^(lost.*|.*(?:WARN|ERROR) \[Corral.*)/gm, ...consumers)).toEqual([]);
+  // An open WebSocket counts as a call, so the drain of its instance ends with this warning.
+  const isExpected = (line: string): boolean => broker === undefined && line.includes('the instance is busy');
+  const complaints = printed(/^(lost.*|.*(?:WARN|ERROR) \[Corral.*)/gm, ...consumers);
+  expect(complaints.filter((line) => !isExpected(line))).toEqual([]);
 }
 
 /** Starts a replica whose hook fails, and a guest, while messages wait. Neither may take one. */
