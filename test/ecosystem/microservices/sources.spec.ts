@@ -134,7 +134,11 @@ async function untilStoresMore(consumer: TestProcess): Promise<void> {
 }
 
 /** Ends the load. Every handler that has begun must have ended with an open database, and a backlog must have lost nothing. */
-async function expectNoLoss({ broker, hasBacklog }: Source, producer: TestProcess, ...consumers: TestProcess[]): Promise<void> {
+async function expectNoLoss(
+  { broker, hasBacklog }: Source,
+  producer: TestProcess,
+  ...consumers: TestProcess[]
+): Promise<void> {
   producer.signal('SIGUSR2');
   await producer.untilOutput(/^all are sent$/m);
   const missing = async (): Promise<string[]> => {

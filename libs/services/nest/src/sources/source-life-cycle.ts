@@ -3,6 +3,7 @@ import {
   Connection,
   type CorralOptions,
   Discovery,
+  mayConsume,
   Registrar,
   registrarParts,
   ServerActivity,
@@ -78,7 +79,8 @@ export class SourceLifeCycle implements OnModuleInit, OnApplicationBootstrap {
   #follow(): void {
     if (this.#isLeaving) return;
     const { registrar, sources } = this;
-    if (registrar.isOnlyConsumer && sources.hasConsumers) this.#consumer ??= this.#registerConsumer();
+    const isOnlyConsumer = registrar.isOnlyConsumer && sources.hasConsumers && mayConsume();
+    if (isOnlyConsumer) this.#consumer ??= this.#registerConsumer();
     // A hybrid application may listen on HTTP long after its start.
     if (registrar.registration !== undefined && this.#consumer?.state === 'registered') void this.#consumer.leave();
     const instance = (registrar.registration ?? this.#consumer?.registration)?.instance;
