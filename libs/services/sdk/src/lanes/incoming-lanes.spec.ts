@@ -33,27 +33,36 @@ function routesTo(url: string): ServiceRoutes {
 const textOf = async (url: string, init?: RequestInit): Promise<string> => (await fetch(url, init)).text();
 
 it('gives a request only its own lane, although requests share a connection', async () => {
-  const url = await listen((request, response) => request.resume().on('end', () => response.end(String(currentLane()))));
+  const url = await listen((request, response) =>
+    request.resume().on('end', () => response.end(String(currentLane()))),
+  );
   const post = (init = {}): Promise<string> => textOf(url, { ...init, method: 'POST', body: 'x'.repeat(200_000) });
   expect([await post(IN_LANE), await post(), await post(IN_LANE)]).toEqual(['pr-1', 'undefined', 'pr-1']);
 });
 
-it.each(['fetch', 'axios'])('adds the lane to the baggage of a call with %s, but not to its options', async (client) => {
-  const routes = routesTo(await listen((request, response) => response.end(request.headers['baggage'])));
-  // The repository has no axios, so this stands in for the part of it below the adapter.
-  const axios = {
-    defaults: {} as { adapter?: (config: object) => Promise<string> },
-    create: () => ({ defaults: {}, getUri: () => 'http://pricing/', request: (config: { url: string }) => textOf(config.url, config as RequestInit) }),
-  };
-  routeAxios(axios as unknown as AxiosLike, routes);
-  const options = { headers: { Baggage: 'user=ann' } };
-  const call = async (): Promise<string> =>
-    client === 'fetch'
-      ? (await routeFetch(routes, 'http://pricing/', options)).text()
-      : axios.defaults.adapter!(options);
-  const url = await listen((_request, response) => void call().then((text) => response.end(text)));
-  expect([await textOf(url, IN_LANE), await textOf(url)]).toEqual(['user=ann,corral-lane=pr-1', 'user=ann']);
-});
+it.each(['fetch', 'axios'])(
+  'adds the lane to the baggage of a call with %s, but not to its options',
+  async (client) => {
+    const routes = routesTo(await listen((request, response) => response.end(request.headers['baggage'])));
+    // The repository has no axios, so this stands in for the part of it below the adapter.
+    const axios = {
+      defaults: {} as { adapter?: (config: object) => Promise<string> },
+      create: () => ({
+        defaults: {},
+        getUri: () => 'http://pricing/',
+        request: (config: { url: string }) => textOf(config.url, config as RequestInit),
+      }),
+    };
+    routeAxios(axios as unknown as AxiosLike, routes);
+    const options = { headers: { Baggage: 'user=ann' } };
+    const call = async (): Promise<string> =>
+      client === 'fetch'
+        ? (await routeFetch(routes, 'http://pricing/', options)).text()
+        : axios.defaults.adapter!(options);
+    const url = await listen((_request, response) => void call().then((text) => response.end(text)));
+    expect([await textOf(url, IN_LANE), await textOf(url)]).toEqual(['user=ann,corral-lane=pr-1', 'user=ann']);
+  },
+);
 
 it('counts neither a request of a lane nor its calls for a release', async () => {
   const broken = await listen((_request, response) => response.writeHead(500).end());
