@@ -24,6 +24,9 @@ const LISTS = [
   'GET /v1/prometheus/targets',
   'GET /v1/registry/services',
   'GET /v1/registry/calls',
+  'GET /v1/registry/lanes',
+  // Each service that the lane has is authorized by itself; see `lanes.suite.ts`.
+  'DELETE /v1/registry/lanes/{lane}',
   'GET /v1/evacuations',
   'GET /v1/registry/summary',
   'GET /v1/registry/summary/watch',
