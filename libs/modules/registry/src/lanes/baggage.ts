@@ -11,8 +11,7 @@ export function laneInBaggage(header: unknown): string | undefined {
   if (Array.isArray(header)) return laneInBaggage(header.join(','));
   if (typeof header !== 'string' || !header.includes(KEY)) return undefined;
   const member = header.split(',').find((each) => keyOf(each) === KEY);
-  const value = member?.slice(member.indexOf('=') + 1).split(';', 1)[0]!;
-  const lane = member?.includes('=') === true ? value?.trim() : undefined;
+  const lane = /=([^;]*)/.exec(member ?? '')?.[1]?.trim();
   return isLaneName(lane) ? lane : undefined;
 }
 
