@@ -17,9 +17,9 @@ import { threadTimeUs } from './process-stats.js';
 import { median } from './statistics.js';
 import type { Figure } from './table.js';
 
-const ROUNDS = 15;
-const WARM_UP_ROUNDS = 8;
-const REQUESTS = 480;
+const ROUNDS = 9;
+const WARM_UP_ROUNDS = 5;
+const REQUESTS = 2000;
 const CONNECTIONS = 8;
 const PROGRAM = fileURLToPath(new URL('peers/lane-service.js', import.meta.url));
 const IN_LANE = { baggage: 'corral-lane=pr-42' };
