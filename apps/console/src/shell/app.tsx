@@ -3,7 +3,9 @@ import { ModalsProvider } from '@mantine/modals';
 import { Notifications } from '@mantine/notifications';
 import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
 import { Router } from 'wouter';
+import { NewSecret } from '../common/access/new-secret.js';
 import { asProblem } from '../common/api/problem.js';
+import { UNSEEN_MS_MAX } from '../common/api/freshness.js';
 import { Frame } from './frame.js';
 import { SignedIn } from './signed-in.js';
 import tabs from './tabs.module.css';
@@ -17,6 +19,7 @@ const queries = new QueryClient({
     queries: {
       networkMode: 'always',
       staleTime: 2_000,
+      gcTime: UNSEEN_MS_MAX,
       retry: (failures, error) => failures < RETRIES_MAX && asProblem(error).isTemporary,
     },
   },
@@ -28,6 +31,7 @@ export function App({ root }: { readonly root: string }): React.JSX.Element {
     <MantineProvider theme={theme} cssVariablesResolver={readableColors} defaultColorScheme="auto">
       <QueryClientProvider client={queries}>
         <Notifications position="bottom-right" />
+        <NewSecret />
         <Router base={root}>
           <SignedIn>
             <ModalsProvider>

@@ -60,6 +60,11 @@ function usePlaces(openCount: number): SpotlightActionData[] {
   ];
 }
 
+function selectFirstOnEnter({ currentTarget, key }: React.KeyboardEvent<HTMLElement>): void {
+  if (key !== 'Enter' || currentTarget.querySelector('[data-action][data-selected]') !== null) return;
+  currentTarget.querySelector<HTMLElement>('[data-action]')?.click();
+}
+
 /** Goes to a view, service, application or instance: Ctrl K, or a slash. */
 export function Palette(): React.JSX.Element {
   const [, navigate] = useLocation();
@@ -96,6 +101,8 @@ export function Palette(): React.JSX.Element {
       shortcut={['mod + K', '/']}
       limit={views.length + FOUND_MAX}
       highlightQuery
+      // The results of a search arrive after the typing, when no entry is selected any more.
+      onKeyDown={selectFirstOnEnter}
       nothingFound="No matches"
       searchProps={{
         placeholder: 'Service, host, job, application, key, instance or address',

@@ -1068,7 +1068,12 @@ export interface paths {
       readonly 201: components['schemas']['WrittenZnode'];
     };
     readonly delete: {
-      readonly query: { readonly path: string; readonly version?: number; readonly descendants?: number };
+      readonly query: {
+        readonly path: string;
+        readonly version?: number;
+        readonly descendants?: number;
+        readonly changedZxid?: string;
+      };
       readonly 204: undefined;
     };
   };
@@ -1484,6 +1489,7 @@ export interface components {
       readonly released?: readonly string[];
       readonly confirms?: boolean;
       readonly setAside?: readonly components['schemas']['SetAsideDto'][];
+      readonly failingUntilMs?: number;
     };
     readonly RegisterDto: {
       readonly port?: number;
@@ -1761,6 +1767,7 @@ export interface components {
       readonly data: string;
       readonly encoding?: 'utf8' | 'base64';
       readonly version: number;
+      readonly changedZxid?: string;
     };
     readonly AcknowledgementReport: {
       readonly summary: string;
@@ -1867,7 +1874,12 @@ export interface components {
       readonly trustedUntilMs?: number;
     };
     readonly CallGraph: {
-      readonly edges: readonly { readonly from?: string; readonly to: string; readonly callers: number }[];
+      readonly edges: readonly {
+        readonly from?: string;
+        readonly to: string;
+        readonly callers: number;
+        readonly failing?: number;
+      }[];
       readonly gaps: readonly string[];
     };
     readonly LaneList: { readonly members: readonly components['schemas']['LaneMember'][] };
@@ -2733,6 +2745,7 @@ export interface components {
         readonly text: string;
         readonly isCritical: boolean;
         readonly isSuspicion?: boolean;
+        readonly failsCalls?: boolean;
       }[];
     };
     readonly PrometheusTargetGroup: {
@@ -3103,6 +3116,13 @@ export interface components {
         readonly medianMs?: number;
         readonly p95Ms?: number;
         readonly name: string;
+        readonly instances: readonly {
+          readonly perSecond: number;
+          readonly failedShare: number;
+          readonly medianMs?: number;
+          readonly p95Ms?: number;
+          readonly name: string;
+        }[];
       }[];
       readonly calls: readonly {
         readonly perSecond: number;

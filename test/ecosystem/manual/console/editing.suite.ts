@@ -73,15 +73,20 @@ export function editingSuite(stage: () => ConsoleStage): void {
       expect((await api.get('/v1/znodes?path=/exact')).body.data).toBe(`${data} `);
     });
     await api.send('POST', '/v1/znodes', { path: '/again', data: 'old' });
-    await browser.on('/data?path=/again', async (page) => {
+    await browser.inOutage('/data?path=/again', async (page) => {
       await click(page, 'Edit');
       await writeInto(page, 'Data of /again', 'mine');
       await api.send('DELETE', '/v1/znodes?path=/again');
+      await page.getByText('Another client has deleted the znode').waitFor();
       await api.send('POST', '/v1/znodes', { path: '/again', data: 'theirs' });
-      await page
-        .getByText(/Another client has changed the data|theirs/)
-        .first()
-        .waitFor();
+      await page.getByText('Another client has changed the data').waitFor();
+      await page.getByText('mine').waitFor();
+      await click(page, 'Delete');
+      await page.getByText('It has no children').waitFor();
+      await api.send('DELETE', '/v1/znodes?path=/again');
+      await api.send('POST', '/v1/znodes', { path: '/again', data: 'theirs' });
+      await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
+      await page.getByText('/again was changed since').waitFor();
       expect((await api.get('/v1/znodes?path=/again')).body.data).toBe('theirs');
     });
     await browser.on('/data?path=/binary', async (page) => {

@@ -1,10 +1,11 @@
 /** Single sign-on against `oidc-provider`, and the command that the sign-in page prints. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Page } from 'playwright-core';
+import type { Page, Route } from 'playwright-core';
 import { repositoryRoot } from '../../../harness/repository.js';
 import { OpenIdProvider } from '../../../system/e2e/platform/openid-provider.js';
 import { ANY_PORTS, PlatformProcess } from '../../../system/e2e/platform/platform-process.js';
@@ -93,6 +94,49 @@ export function signInSuite(stage: () => ConsoleStage): void {
         await page.getByLabel(/^Token/).fill(token);
         await page.getByRole('button', { name: 'Sign in' }).click();
         await page.getByText('2 of 2 healthy').waitFor();
+      });
+    });
+
+    it('keeps a new secret through Cancel and a revocation, which it notices behind the limit on invalid tokens', async () => {
+      const sha256 = createHash('sha256').update('first').digest('hex');
+      const grants = [{ role: 'admin', namespace: '*', services: '*', locks: '*', failover: '*', sharding: '*' }];
+      const ask = (token: string) => fetch(`${platform.url}/v1/me`, { headers: { authorization: `Bearer ${token}` } });
+      writeFileSync(tokenFile, JSON.stringify({ tokens: [{ name: 'root', sha256, grants }] }));
+      await until(
+        'the platform has reloaded the file',
+        () => ask('first'),
+        ({ ok }) => ok,
+      );
+      await browser().inOutage('/tokens', async (page) => {
+        // This ensemble is open, so it stores no tokens, and the answers about them are made up.
+        const ci = { name: 'ci', source: 'cluster', state: 'valid', grants };
+        await page.route('**/v1/tokens', (route) => route.fulfill({ json: { tokens: [ci] } }));
+        const rotation = new Promise<Route>((resolve) => void page.route('**/v1/tokens/ci/rotate', resolve));
+        await page.getByLabel(/^Token/).fill('first');
+        await page.getByRole('button', { name: 'Sign in' }).click();
+        await page.getByRole('button', { name: 'Rotate ci' }).click();
+        await page.getByRole('button', { name: 'Rotate', exact: true }).click();
+        await page.getByRole('button', { name: 'Cancel' }).click();
+        await (await rotation).fulfill({ json: { ...ci, token: 'the-new-secret' } });
+        await page.getByText('the-new-secret').waitFor();
+        await page.keyboard.press('Escape');
+
+        const flood = setInterval(() => void ask('wrong').catch(() => undefined), 100);
+        try {
+          await until(
+            'the address is limited',
+            () => ask('wrong'),
+            ({ status }) => status === 429,
+          );
+          writeFileSync(tokenFile, GROUPS);
+          await page.getByText('the token is unknown or has expired').waitFor();
+        } finally {
+          clearInterval(flood);
+        }
+        expect(await page.getByRole('button', { name: 'Done' }).isDisabled()).toBe(true);
+        await page.getByLabel('I have stored it').check();
+        await page.getByRole('button', { name: 'Done' }).click();
+        await page.getByText('the-new-secret').waitFor({ state: 'detached' });
       });
     });
   });

@@ -64,7 +64,7 @@ function textOf(findings: readonly Finding[]): string[] {
   return [...lines, summaryOf(findings)];
 }
 
-/** Returns the problems of the console's overview. Most are warnings, because a team's failing service is no fault of the installation. */
+/** Returns the problems of the console's overview. Most are warnings, because a service in trouble is no fault of the installation while its callers are served. */
 async function fleetProblems(options: ConnectionOptions, { names, suspects }: Facts): Promise<Finding[]> {
   const urls = platformUrlsOf(options) ?? [(await localPlatformUrl(options)) ?? []].flat();
   if (urls.length === 0) return [];
@@ -77,8 +77,8 @@ async function fleetProblems(options: ConnectionOptions, { names, suspects }: Fa
     return problems
       .filter(({ text }) => !judged.some((collision) => text.startsWith(collision.text)))
       .filter(({ isSuspicion, name }) => isSuspicion !== true || !suspects.some(({ scope }) => scope === name))
-      .map(({ isSuspicion, kind, name, text }) => ({
-        severity: isSuspicion === true ? 'problem' : 'warning',
+      .map(({ failsCalls, isSuspicion, kind, name, text }) => ({
+        severity: (isSuspicion ?? failsCalls) === true ? 'problem' : 'warning',
         // Services choose these texts, so they must not reach a terminal as control characters.
         where: `${kind} ${name}`.replaceAll(/\p{Cc}/gu, '?'),
         why: text.replaceAll(/\p{Cc}/gu, '?'),

@@ -11,6 +11,9 @@ const ANSWER_MS_MAX = 3500;
 /** A page that has slept, as in a hidden tab or a closed laptop, is in doubt until its next confirmation. */
 const AGE_MS_MAX = ASK_EVERY_MS + ANSWER_MS_MAX + 1000;
 
+/** The state of a page that was left is forgotten after this time, because a return would show it as the present one. */
+export const UNSEEN_MS_MAX = ASK_EVERY_MS + ANSWER_MS_MAX;
+
 /** Why the page may be out of date. */
 export interface Doubt {
   /** When the page was last known to be current. */

@@ -26,6 +26,9 @@ export class Problem extends Error {
 
 /** The problem that an answer describes. */
 export async function problemOf(response: Response): Promise<Problem> {
+  // Other clients at the same address may have used up the allowance for invalid tokens, which must not hide that this one is invalid.
+  if (response.status === 429 && response.headers.has('WWW-Authenticate'))
+    return new Problem(401, 'unauthenticated', 'the token is unknown or has expired');
   const document = (await response.json().catch(() => ({}))) as Partial<ProblemDocument>;
   const kind = document.type?.split(':').at(-1) ?? 'unknown';
   const detail = document.detail ?? document.title ?? `the platform answered with status ${response.status}`;

@@ -44,9 +44,10 @@ export async function send(to: string, options: RequestOptions = {}): Promise<Re
   const response = await fetch(new URL(to, document.baseURI), request).catch((error: unknown) => {
     throw method === 'GET' ? asProblem(error) : new Problem(0, 'unreachable', UNKNOWN_OUTCOME);
   });
-  if (response.status === 401 && to !== 'v1/me') tellRefused();
-  if (!response.ok) throw await problemOf(response);
-  return response;
+  if (response.ok) return response;
+  const problem = await problemOf(response);
+  if (problem.status === 401 && to !== 'v1/me') tellRefused();
+  throw problem;
 }
 
 /** Asks the platform and reads the JSON of the answer. Views use `call`, which knows its type. @throws Problem */

@@ -1,4 +1,4 @@
-import { setStreamBroken } from '../api/freshness.js';
+import { setStreamBroken, UNSEEN_MS_MAX } from '../api/freshness.js';
 import { asProblem, type Problem } from '../api/problem.js';
 import { type LiveEvent, readEvents } from './read-events.js';
 
@@ -12,6 +12,8 @@ export interface Live<T> {
   readonly status: 'connecting' | 'live' | 'lost';
   readonly problem: Problem | undefined;
 }
+
+export const UNKNOWN: Live<never> = { data: undefined, status: 'connecting', problem: undefined };
 
 const RETRY_MS_MIN = 500;
 const RETRY_MS_MAX = 2000;
@@ -27,10 +29,11 @@ export class LiveSource<T> {
   readonly #path: string;
   readonly #fold: Fold<T>;
   readonly #listeners = new Set<() => void>();
-  #live: Live<T> = { data: undefined, status: 'connecting', problem: undefined };
+  #live: Live<T> = UNKNOWN;
   #next = this.#live;
   #isTelling = false;
   #hide: ReturnType<typeof setTimeout> | undefined;
+  #forget: ReturnType<typeof setTimeout> | undefined;
   #run: AbortController | undefined;
   #lastEventId: string | undefined;
   #stopFollowing = (): void => undefined;
@@ -45,6 +48,7 @@ export class LiveSource<T> {
   /** The stream is open as long as there are listeners and the page is seen. */
   readonly subscribe = (listener: () => void): (() => void) => {
     if (this.#listeners.size === 0) {
+      clearTimeout(this.#forget);
       document.addEventListener('visibilitychange', this.#onVisibility);
       this.#stopFollowing = onStreamingChange(this.#restart);
       this.#start();
@@ -56,6 +60,10 @@ export class LiveSource<T> {
       document.removeEventListener('visibilitychange', this.#onVisibility);
       this.#stopFollowing();
       this.#stop();
+      this.#forget = setTimeout(() => {
+        this.#live = this.#next = UNKNOWN;
+        this.#lastEventId = undefined;
+      }, UNSEEN_MS_MAX);
     };
   };
 

@@ -1,7 +1,7 @@
 import type { EventOf, PathWith, RequestInput } from '@corral/platform-client';
 import { useSyncExternalStore } from 'react';
 import { targetOf } from '../api/call.js';
-import { type Fold, type Live, LiveSource } from './live-source.js';
+import { type Fold, type Live, LiveSource, UNKNOWN } from './live-source.js';
 
 /** The routes that send events. */
 type Watch = { [P in PathWith<'get'>]: [EventOf<P>] extends [never] ? never : P }[PathWith<'get'>];
@@ -18,12 +18,11 @@ const replace: Fold<unknown> = (_state, { data }) => data;
 const sources = new Map<string, LiveSource<unknown>>();
 const SOURCES_MAX = 50;
 
-const IDLE: Live<never> = { data: undefined, status: 'connecting', problem: undefined };
-const idle = { subscribe: () => () => undefined, current: () => IDLE };
+const idle = { subscribe: () => () => undefined, current: () => UNKNOWN };
 
 /**
  * Follows a `watch` of the platform; without an input, nothing. Components with the same path share one stream, and its last state is there
- * at once when a person comes back. `fold` is needed where events tell changes; it must be the same for the same path.
+ * at once when a person comes back within seconds. `fold` is needed where events tell changes; it must be the same for the same path.
  */
 export function useLive<P extends Watch, T = WatchEvent<P>['data']>(
   route: P,

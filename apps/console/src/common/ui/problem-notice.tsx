@@ -14,7 +14,7 @@ export function ProblemNotice({
   return (
     <Alert color="red" variant="light" title={titleOf(problem)} role="alert">
       <Stack gap="xs" align="flex-start">
-        <Text size="sm">{problem.message}</Text>
+        <Text size="sm">{withoutCommandLine(problem.message)}</Text>
         {further.length > 0 && (
           <List size="sm">
             {further.map(({ field, message }) => (
@@ -33,6 +33,15 @@ export function ProblemNotice({
     </Alert>
   );
 }
+
+/** The platform's remedies name the flags of the command. These are the controls that do the same in the console. */
+const CONTROLS: readonly (readonly [RegExp, string])[] = [
+  [/(?:pass|release it(?: now)? with) --force(?: or --emergency REASON)?/gu, 'choose Force'],
+  [/pass --type (?:string or --type )?json/gu, 'choose "Change its type"'],
+];
+
+const withoutCommandLine = (message: string): string =>
+  CONTROLS.reduce((text, [flags, control]) => text.replace(flags, control), message);
 
 function titleOf({ kind, members }: Problem): string {
   if (kind === 'unreachable') return 'The platform is unreachable';

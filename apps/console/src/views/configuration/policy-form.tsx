@@ -2,6 +2,7 @@ import { Fieldset, JsonInput, Select, Skeleton, Stack, Switch, TagsInput, Text }
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useMay } from '../../common/access/identity.js';
+import { useIdentity } from '../../common/access/identity.js';
 import { call } from '../../common/api/call.js';
 import { asProblem } from '../../common/api/problem.js';
 import type { NamespacePolicy } from '../../common/api/types.js';
@@ -120,10 +121,15 @@ function Rules({ policy, strategies, onChange }: RulesProps): React.JSX.Element 
     requiredStrategy = NONE,
     watchMs,
   } = policy;
+  const { isAuthenticated } = useIdentity();
   return (
     <>
       <Switch
         label="A second person must approve each change"
+        description={
+          isAuthenticated ? undefined : 'This needs tokens, because Corral cannot tell people apart without them.'
+        }
+        disabled={!isAuthenticated && !requireApproval}
         checked={requireApproval}
         onChange={(event) => onChange({ requireApproval: event.currentTarget.checked })}
       />

@@ -6,14 +6,12 @@ import { Ago } from '../../common/ui/ago.js';
 import { Facts } from '../../common/ui/facts.js';
 import { bytesOf, describeSize, hexDump, prettyJson, textOf } from './bytes.js';
 import { decode, type Decoded } from './decode.js';
-import { EditForm } from './edit-form.js';
 
 type Form = 'decoded' | 'hex' | 'json' | 'text';
 
 /** The data in the form that says most, and in the others; and the way to change it. */
-export function DataCard({ znode, stat }: { readonly znode: ZnodeState; readonly stat: ZnodeStat }): React.JSX.Element {
+export function DataCard({ znode, stat, onEdit }: { readonly znode: ZnodeState; readonly stat: ZnodeStat; readonly onEdit: (text: string) => void }): React.JSX.Element {
   const [chosen, setChosen] = useState<Form>();
-  const [isEditing, setIsEditing] = useState(false);
   const text = textOf(znode);
   const json = text === undefined ? undefined : prettyJson(text);
   const decoded = text === undefined ? undefined : decode(znode.path, text);
@@ -25,9 +23,6 @@ export function DataCard({ znode, stat }: { readonly znode: ZnodeState; readonly
   ];
   const possible = forms.filter(({ has }) => has);
   const form = possible.find(({ value }) => value === chosen)?.value ?? possible[0]!.value;
-  if (isEditing && text !== undefined) {
-    return <EditForm znode={znode} stat={stat} initial={text} onEnd={() => setIsEditing(false)} />;
-  }
   return (
     <Stack gap="sm">
       <Group justify="space-between">
@@ -43,7 +38,7 @@ export function DataCard({ znode, stat }: { readonly znode: ZnodeState; readonly
             {describeSize(stat.sizeBytes)}, changed <Ago atMs={stat.changedAtMs} />
           </Text>
           {text !== undefined && (
-            <Button size="xs" variant="default" onClick={() => setIsEditing(true)}>
+            <Button size="xs" variant="default" onClick={() => onEdit(text)}>
               Edit
             </Button>
           )}

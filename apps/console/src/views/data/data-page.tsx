@@ -2,9 +2,11 @@ import { Anchor, Breadcrumbs, Button, Group, Input, Loader, Paper, Switch, Text,
 import { mdiPlus } from '@mdi/js';
 import { useState } from 'react';
 import { call } from '../../common/api/call.js';
+import type { ZnodeStat } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { CodeEditor } from '../../common/editor/lazy.js';
+import { useLive } from '../../common/live/use-live.js';
 import { Form, openForm } from '../../common/ui/form.js';
 import { Icon } from '../../common/ui/icon.js';
 import { Page } from '../../common/ui/page.js';
@@ -13,6 +15,9 @@ import classes from './data-page.module.css';
 import { childPath, lineage, nameOf, parentOf } from './paths.js';
 import { Tree } from './tree.js';
 import { ZnodePanel } from './znode-panel.js';
+
+/** These hold configuration, tokens, services and groups, whose loss affects many programs at once. */
+const CORRALS_DATA = /^\/(?:corral(?:\/.*)?|services|failover|sharding)$/u;
 
 /** The tree beside the znode that is looked at. */
 export function DataPage(): React.JSX.Element {
@@ -108,10 +113,12 @@ interface DeleteProps {
 
 /** Asks before it deletes, and says how much goes. */
 function DeleteButton({ path, onDone }: DeleteProps): React.JSX.Element {
+  const stat = useLive('/v1/znodes/watch', { query: { path } }).data?.stat;
   const open = (): void =>
     openForm(`Delete ${path}?`, (close) => (
       <Question
         path={path}
+        seen={stat!}
         onDone={(parent) => {
           close();
           onDone(parent);
@@ -119,17 +126,20 @@ function DeleteButton({ path, onDone }: DeleteProps): React.JSX.Element {
       />
     ));
   return (
-    <Button variant="default" onClick={open}>
+    <Button variant="default" disabled={stat === undefined} onClick={open}>
       Delete
     </Button>
   );
 }
 
-function Question({ path, onDone }: DeleteProps): React.JSX.Element {
+/** `seen` is the znode as the page showed it when the question was opened. Nothing newer is deleted. */
+function Question({ path, seen, onDone }: DeleteProps & { readonly seen: ZnodeStat }): React.JSX.Element {
+  const [typed, setTyped] = useState('');
+  const isCorrals = CORRALS_DATA.test(path);
   const { data, problem, reload } = useAnswer('/v1/znodes/count', { query: { path } });
   const below = data?.descendants ?? 0;
   const deletion = useAction(
-    () => call('delete', '/v1/znodes', { query: { path, descendants: below } }).catch((error: unknown) => {
+    () => call('delete', '/v1/znodes', { query: { path, descendants: below, version: seen.version, changedZxid: seen.changedZxid } }).catch((error: unknown) => {
       // A child may have been added since the count.
       reload();
       throw error;
@@ -143,7 +153,7 @@ function Question({ path, onDone }: DeleteProps): React.JSX.Element {
       color="red"
       onSubmit={() => deletion.run(undefined)}
       isRunning={deletion.isRunning}
-      isValid={data !== undefined}
+      isValid={data !== undefined && (!isCorrals || typed === path)}
       problem={deletion.problem ?? problem}
     >
       <Text>
@@ -151,6 +161,9 @@ function Question({ path, onDone }: DeleteProps): React.JSX.Element {
           ? 'It has no children. This cannot be undone.'
           : `${below.toLocaleString('en')} znodes below it are deleted too. This cannot be undone.`}
       </Text>
+      {isCorrals && (
+        <TextInput label={`Corral keeps its own data here. Type ${path} to delete it`} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} data-autofocus />
+      )}
     </Form>
   );
 }

@@ -9,7 +9,8 @@ import { prettyJson } from './bytes.js';
 
 interface EditFormProps {
   readonly znode: ZnodeState;
-  readonly stat: ZnodeStat;
+  /** This is `undefined` while the znode is deleted. */
+  readonly stat: ZnodeStat | undefined;
   readonly initial: string;
   readonly onEnd: () => void;
 }
@@ -18,10 +19,10 @@ interface EditFormProps {
 export function EditForm({ znode: { path }, stat, initial, onEnd }: EditFormProps): React.JSX.Element {
   const [text, setText] = useState(initial);
   // A znode that was created again has the same version, but never the same zxid.
-  const [{ changedZxid, version }, setSeen] = useState(stat);
-  const isOutdated = changedZxid !== stat.changedZxid;
+  const [{ changedZxid, version }, setSeen] = useState(stat!);
+  const isOutdated = changedZxid !== stat?.changedZxid;
   const { isRunning, problem, run } = useAction(
-    () => call('put', '/v1/znodes/data', { body: { path, data: text, version } }),
+    () => call('put', '/v1/znodes/data', { body: { path, data: text, version, changedZxid } }),
     { done: () => `Changed ${path}`, onDone: onEnd, showsProblem: true },
   );
   return (
@@ -33,12 +34,17 @@ export function EditForm({ znode: { path }, stat, initial, onEnd }: EditFormProp
       isValid={!isOutdated && text !== initial}
       problem={problem}
     >
-      {isOutdated && !isRunning && (
+      {stat === undefined && (
+        <Alert color="yellow" title="Another client has deleted the znode">
+          Your text is still here.
+        </Alert>
+      )}
+      {stat !== undefined && isOutdated && !isRunning && (
         <Alert color="yellow" title="Another client has changed the data since">
           <Group justify="space-between">
             Your text is still here. Saving it would undo the other change.
             <Button size="xs" variant="default" onClick={() => setSeen(stat)}>
-              Overwrite
+              Allow saving
             </Button>
           </Group>
         </Alert>

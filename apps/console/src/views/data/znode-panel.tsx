@@ -20,6 +20,7 @@ import { countOf } from '../../common/ui/words.js';
 import { describeSize } from './bytes.js';
 import classes from './child-list.module.css';
 import { DataCard } from './data-card.js';
+import { EditForm } from './edit-form.js';
 import { childPath } from './paths.js';
 
 const TABS = ['data', 'children', 'stat'];
@@ -35,8 +36,11 @@ export function ZnodePanel({
   const { data, problem } = useLive('/v1/znodes/watch', { query: { path } });
   const isFolder = data?.stat !== undefined && data.stat.sizeBytes === 0 && data.stat.childCount > 0;
   const [tab, setTab] = useUrlState('tab', '', TABS);
+  // The editor outlasts the znode, so that its text survives a client that deletes and creates it again.
+  const [editedText, edit] = useState<string>();
   if (data === undefined) return problem === undefined ? <Loader aria-label="Loading" /> : <ProblemNotice problem={problem} />;
   const { stat } = data;
+  if (editedText !== undefined) return <EditForm znode={data} stat={stat} initial={editedText} onEnd={() => edit(undefined)} />;
   if (stat === undefined) return <Empty title="There is no znode at this path">It was deleted, or never there.</Empty>;
   return (
     <Tabs value={tab || (isFolder ? 'children' : 'data')} onChange={(next) => setTab(next ?? '')} keepMounted={false}>
@@ -45,8 +49,8 @@ export function ZnodePanel({
         <Tabs.Tab value="children">Children ({stat.childCount.toLocaleString('en')})</Tabs.Tab>
         <Tabs.Tab value="stat">Stat, ACL, watchers</Tabs.Tab>
       </Tabs.List>
-      <Tabs.Panel value="data" keepMounted>
-        <DataCard znode={data} stat={stat} />
+      <Tabs.Panel value="data">
+        <DataCard znode={data} stat={stat} onEdit={edit} />
       </Tabs.Panel>
       <Tabs.Panel value="children">
         <ChildList path={path} stat={stat} onSelect={onSelect} />

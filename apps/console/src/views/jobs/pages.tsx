@@ -5,7 +5,8 @@ import { useAnswer } from '../../common/api/use-answer.js';
 import { type Column, Table } from '../../common/table/table.js';
 import { Ago } from '../../common/ui/ago.js';
 import { Dot } from '../../common/ui/dot.js';
-import { RowLink } from '../../common/ui/link.js';
+import { openForm } from '../../common/ui/form.js';
+import { RowButton, RowLink } from '../../common/ui/link.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { describeTime } from '../../common/ui/time.js';
@@ -32,6 +33,16 @@ const COLORS = {
   abandoned: 'red',
 } as const;
 
+/** A table cuts the error, and a phone has no room for it or for the host. */
+function openFailure({ error, host, name, process }: Row): void {
+  openForm(`A run of ${name}`, () => (
+    <Text style={{ overflowWrap: 'anywhere' }}>
+      It ran in {process}
+      {host !== undefined && ` on ${host}`}, and ended with: {error}
+    </Text>
+  ));
+}
+
 const NAME: Column<Row> = {
   name: 'job',
   title: 'Job',
@@ -49,8 +60,12 @@ const RUN_COLUMNS: readonly Column<Row>[] = [
     title: 'State',
     width: 110,
     sortBy: ({ state = '' }) => state,
-    cell: ({ dueAtMs, state }) =>
-      state === undefined ? dueAtMs === 0 ? 'no run yet' : 'not recorded' : <Dot color={COLORS[state]}>{state}</Dot>,
+    cell: (run) => {
+      const { dueAtMs, error, state } = run;
+      if (state === undefined) return dueAtMs === 0 ? 'no run yet' : 'not recorded';
+      const dot = <Dot color={COLORS[state]}>{state}</Dot>;
+      return error === undefined ? dot : <RowButton onClick={() => openFailure(run)}>{dot}</RowButton>;
+    },
   },
   {
     name: 'due',

@@ -233,8 +233,8 @@ function Traffic(): React.JSX.Element {
   const points = data?.points ?? NO_POINTS;
   return (
     <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="md">
-      <Chart title="Requests per second" points={points} pick={requestsOf} format={formatRate} color="cyan" />
-      <Chart title="Latency" points={points} pick={latencyOf} format={formatMs} color="grape" />
+      <Chart title="Corral's requests per second" points={points} pick={requestsOf} format={formatRate} color="cyan" />
+      <Chart title="Corral's latency" points={points} pick={latencyOf} format={formatMs} color="grape" />
     </SimpleGrid>
   );
 }

@@ -1,14 +1,19 @@
-import { SimpleGrid, Table, Text } from '@mantine/core';
+import { Alert, SimpleGrid, Table, Text } from '@mantine/core';
 import { useEffect, useState } from 'react';
+import { path } from '../../common/api/request.js';
 import type { NamedTraffic, ServiceTraffic, TrafficFigures } from '../../common/api/types.js';
 import { useEvents } from '../../common/events/event-list.js';
 import { Plot } from '../../common/plot/plot.js';
 import { describeMs, describeRate, describeShare, useTraffic } from '../../common/registry/traffic.js';
 import { Card } from '../../common/ui/card.js';
-import { RowButton } from '../../common/ui/link.js';
+import { RowButton, RowLink } from '../../common/ui/link.js';
+import { toView } from '../../common/ui/to-view.js';
+import { failingInstancesOf, slowInstanceOf, troubledFirst, worstFirst } from './traffic-troubles.js';
 
 const POINTS_MAX = 900;
 const ROWS_MAX = 8;
+const TROUBLES_MAX = 3;
+const ALL = 'All requests';
 const RELEASES = { periodMs: 1_800_000, kinds: 'release.published,release.rolled_back', limit: 20 };
 
 const CHARTS = [
@@ -35,6 +40,7 @@ export function TrafficCard({ service }: { readonly service: string }): React.JS
   const times = points.map(({ atMs }) => atMs);
   return (
     <Card title="Traffic">
+      {traffic !== undefined && <Troubles routes={traffic.routes} />}
       {points.length > 0 && (
         <SimpleGrid cols={{ base: 1, sm: 3 }}>
           {CHARTS.map(({ field, ...chart }) => (
@@ -47,17 +53,59 @@ export function TrafficCard({ service }: { readonly service: string }): React.JS
           ))}
         </SimpleGrid>
       )}
-      {traffic !== undefined && traffic.instances.length > 0 && (
-        <>
-          <Figures title="Route or job" rows={[{ name: 'All requests', ...traffic.total }, ...traffic.routes]} />
-          <Figures title="Calls to" rows={traffic.calls} />
-          <Figures title="Instance" rows={traffic.instances.toSorted((a, b) => b.failedShare - a.failedShare)} />
-        </>
-      )}
+      {traffic !== undefined && traffic.instances.length > 0 && <Tables traffic={traffic} />}
       <Text size="xs" c="dimmed" mt="xs" style={{ overflowWrap: 'anywhere' }}>
         {noteOn(traffic)}
       </Text>
     </Card>
+  );
+}
+
+function Troubles({ routes }: Pick<ServiceTraffic, 'routes'>): React.ReactNode {
+  const texts = troubledFirst(routes).flatMap((route) => {
+    const found: string[] = [];
+    const failing = failingInstancesOf(route).map(({ name }) => name);
+    const where =
+      failing.length === 0
+        ? ''
+        : `, only on ${failing.slice(0, TROUBLES_MAX).join(', ')}${failing.length > TROUBLES_MAX ? ' and others' : ''}`;
+    if (route.failedShare > 0) found.push(`${describeShare(route.failedShare)} of ${route.name} fail${where}.`);
+    const slow = slowInstanceOf(route);
+    if (slow !== undefined)
+      found.push(
+        `${route.name} takes ${describeMs(slow.p95Ms)} on ${slow.name}, and ${describeMs(slow.peersMs)} on the others.`,
+      );
+    return found;
+  });
+  if (texts.length === 0) return null;
+  return (
+    <Alert color="yellow" p="xs" mb="xs" style={{ overflowWrap: 'anywhere' }}>
+      {texts.slice(0, TROUBLES_MAX).map((text) => (
+        <div key={text}>{text}</div>
+      ))}
+    </Alert>
+  );
+}
+
+/** A click on a route limits the table of instances to it. */
+function Tables({ traffic }: { readonly traffic: ServiceTraffic }): React.JSX.Element {
+  const { calls, instances, routes, service, total } = traffic;
+  const [chosen, choose] = useState(ALL);
+  const route = routes.find(({ name }) => name === chosen);
+  return (
+    <>
+      <Figures
+        title="Route or job"
+        rows={[{ name: ALL, ...total }, ...troubledFirst(routes)]}
+        cellOf={(name) => <RowButton onClick={() => choose(name)}>{name}</RowButton>}
+      />
+      <Figures
+        title={route === undefined ? 'Instance' : `Instance, for ${route.name}`}
+        rows={worstFirst(route?.instances ?? instances)}
+        cellOf={(id) => <RowLink to={toView(path`/services/${service}?instance=${id}`)}>{id}</RowLink>}
+      />
+      <Figures title="Calls to" rows={calls.toSorted((a, b) => b.failedShare - a.failedShare)} />
+    </>
   );
 }
 
@@ -67,10 +115,18 @@ function noteOn(traffic: ServiceTraffic | undefined): string {
   if (instances.length === 0)
     return 'No instance has reported yet. The SDK and "corral run --metrics" report within a few seconds.';
   const missing = silent.length === 0 ? '' : ` There is no report from ${silent.join(', ')}.`;
-  return `The last 10 s of ${instances.length} of ${instanceCount} instances. A dashed line marks a release.${missing}`;
+  return `The last 10 s of ${instances.length} of ${instanceCount} instances. A 4xx answer is no failure, and has no duration. A dashed line marks a release.${missing}`;
 }
 
-function Figures({ title, rows }: { readonly title: string; readonly rows: readonly NamedTraffic[] }): React.ReactNode {
+function Figures({
+  title,
+  rows,
+  cellOf = String,
+}: {
+  readonly title: string;
+  readonly rows: readonly NamedTraffic[];
+  readonly cellOf?: (name: string) => React.ReactNode;
+}): React.ReactNode {
   const [showsAll, showAll] = useState(false);
   if (rows.length === 0) return null;
   return (
@@ -97,7 +153,7 @@ function Figures({ title, rows }: { readonly title: string; readonly rows: reado
         <Table.Tbody>
           {(showsAll ? rows : rows.slice(0, ROWS_MAX)).map(({ failedShare, medianMs, name, p95Ms, perSecond }, at) => (
             <Table.Tr key={at}>
-              <Table.Td style={{ overflowWrap: 'anywhere' }}>{name}</Table.Td>
+              <Table.Td style={{ overflowWrap: 'anywhere' }}>{cellOf(name)}</Table.Td>
               <Table.Td ta="right">{describeRate(perSecond)}</Table.Td>
               <Table.Td ta="right" fw={failedShare > 0 ? 700 : 400}>
                 {describeShare(failedShare)}

@@ -61,9 +61,18 @@ export function StateBadge({ status }: { readonly status: ShardGroup }): React.J
   );
 }
 
-function describeState({ isPaused, maintenance, movingCount, unserved }: ShardGroup): readonly [string, string] {
-  if (unserved.length > 0 && movingCount <= unserved.length) return [`${unserved.length} not served`, 'red'];
+function describeState({
+  isPaused,
+  maintenance,
+  movingCount,
+  unserved,
+  workers,
+}: ShardGroup): readonly [string, string] {
+  if (unserved.length > 0) return [`${unserved.length} not served`, 'red'];
   if (maintenance !== undefined) return ['waits for lost workers', 'yellow'];
+  const awayCount = workers.filter(({ awaySinceMs }) => awaySinceMs !== undefined).length;
+  if (awayCount > 0) return [`${countOf(awayCount, 'worker')} unreachable`, 'yellow'];
+  if (isPaused && movingCount > 0) return [`paused, ${movingCount} to move`, 'yellow'];
   if (movingCount > 0) return [`${movingCount} moving`, 'yellow'];
   return isPaused ? ['paused', 'gray'] : ['all served', 'teal'];
 }

@@ -73,7 +73,7 @@ interface WorkerHeadProps {
 
 function WorkerHead({ count, id, load, most, status, worker }: WorkerHeadProps): React.JSX.Element {
   const nowMs = useNowMs();
-  const awayMs = worker?.awaySinceMs === undefined ? undefined : nowMs - worker.awaySinceMs;
+  const awayMs = worker?.awaySinceMs === undefined ? undefined : Math.max(0, nowMs - worker.awaySinceMs);
   return (
     <div className={classes['head']}>
       <Group gap={6} wrap="nowrap" justify="space-between">

@@ -1,11 +1,13 @@
 import { Button, Checkbox, Group, NativeSelect, NumberInput, Skeleton, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
+import { useIdentity } from '../../common/access/identity.js';
+import { showSecret } from '../../common/access/new-secret.js';
 import { call } from '../../common/api/call.js';
-import type { IssuedToken, Role, TokenInfo } from '../../common/api/types.js';
+import { renewToken } from '../../common/api/token.js';
+import type { Role, TokenInfo } from '../../common/api/types.js';
 import { useAction } from '../../common/api/use-action.js';
 import { useAnswer } from '../../common/api/use-answer.js';
 import { type Column, Table } from '../../common/table/table.js';
-import { Command } from '../../common/ui/command.js';
 import { Dot } from '../../common/ui/dot.js';
 import { Form, openForm } from '../../common/ui/form.js';
 import { RowButton } from '../../common/ui/link.js';
@@ -106,6 +108,7 @@ export default function TokensPage(): React.JSX.Element {
 }
 
 const DAY_MS = 86_400_000;
+const DAYS_MAX = 99_999;
 const ROLES = ['viewer', 'editor', 'reader', 'writer', 'admin'];
 const SCOPES = ['namespace', 'services', 'locks', 'failover', 'sharding'];
 
@@ -132,7 +135,6 @@ function IssueForm({ close }: Pick<TokenFormProps, 'close'>): React.JSX.Element 
   const [name, setName] = useState('');
   const [days, setDays] = useState<number | string>('');
   const [rows, setRows] = useState([NEW_ROW]);
-  const [issued, setIssued] = useState<IssuedToken>();
   const grants = rows.flatMap(({ name: on, role, scope, section }) =>
     (scope === EVERYTHING ? SCOPES : [scope]).map((each) => ({
       role,
@@ -141,12 +143,11 @@ function IssueForm({ close }: Pick<TokenFormProps, 'close'>): React.JSX.Element 
     })),
   );
   const body = { grants, expiresInMs: days === '' ? undefined : Number(days) * DAY_MS };
-  const issue = useAction(() => call('post', '/v1/tokens/{name}', { path: { name }, body }), {
+  const issue = useAction(() => call('post', '/v1/tokens/{name}', { path: { name }, body }).then(showSecret), {
     done: () => `Issued ${name}`,
-    onDone: setIssued,
+    onDone: close,
     showsProblem: true,
   });
-  if (issued !== undefined) return <Secret {...issued} close={close} />;
   return (
     <Form
       submit="Issue"
@@ -183,6 +184,7 @@ function IssueForm({ close }: Pick<TokenFormProps, 'close'>): React.JSX.Element 
         value={days}
         onChange={setDays}
         min={1}
+        max={DAYS_MAX}
         allowDecimal={false}
         hideControls
       />
@@ -232,15 +234,19 @@ function GrantFields({
 }
 
 function RotateForm({ close, name }: TokenFormProps): React.JSX.Element {
-  const [issued, setIssued] = useState<IssuedToken>();
+  const isOwn = useIdentity().name === name;
   const [hasLeaked, setLeaked] = useState(false);
   const body = hasLeaked ? { graceMs: 0 } : {};
-  const rotate = useAction(() => call('post', '/v1/tokens/{name}/rotate', { path: { name }, body }), {
+  const rotateAndShow = async (): Promise<void> => {
+    const issued = await call('post', '/v1/tokens/{name}/rotate', { path: { name }, body });
+    if (isOwn) renewToken(issued.token);
+    showSecret(issued);
+  };
+  const rotate = useAction(rotateAndShow, {
     done: () => `Rotated ${name}`,
-    onDone: setIssued,
+    onDone: close,
     showsProblem: true,
   });
-  if (issued !== undefined) return <Secret {...issued} close={close} />;
   return (
     <Form
       submit="Rotate"
@@ -250,6 +256,7 @@ function RotateForm({ close, name }: TokenFormProps): React.JSX.Element {
       problem={rotate.problem}
     >
       <Text>The token gets a new secret. The present one keeps working for one day, unless it expires sooner.</Text>
+      {isOwn && <Text>You are signed in with this token. This tab continues with the new secret.</Text>}
       <Checkbox
         label="It has leaked: end the present secret now"
         checked={hasLeaked}
@@ -275,15 +282,6 @@ function RevokeForm({ close, name }: TokenFormProps): React.JSX.Element {
       problem={revoke.problem}
     >
       <Text>Every platform rejects the token at once, and its instances and locks end. This cannot be undone.</Text>
-    </Form>
-  );
-}
-
-function Secret({ close, token }: IssuedToken & TokenFormProps): React.JSX.Element {
-  return (
-    <Form submit="Done" onSubmit={close}>
-      <Text>Copy the token now. Corral stores only its hash, and cannot show it again.</Text>
-      <Command>{token}</Command>
     </Form>
   );
 }

@@ -93,10 +93,14 @@ function unreadable(field: string, message: string, cause: Error): ProblemError 
 }
 
 /** The problem of a caller that exceeds a limit; says when to come again. */
-export function tooManyRequests(reason: string, waitMs: number): ProblemError {
+export function tooManyRequests(
+  reason: string,
+  waitMs: number,
+  headers: Readonly<Record<string, string>> = {},
+): ProblemError {
   const seconds = Math.max(1, Math.ceil(waitMs / 1000));
   return new ProblemError('too-many-requests', `${reason}; try again in ${seconds} s`, {
-    headers: { 'Retry-After': String(seconds) },
+    headers: { ...headers, 'Retry-After': String(seconds) },
   });
 }
 

@@ -13,6 +13,9 @@ const BEARER = /^Bearer +([A-Za-z0-9._~+/=-]{1,16384})$/i;
 const FAILURES_AT_ONCE_MAX = 20;
 const FAILURES_PER_SECOND_MAX = 1;
 
+/** Every answer to a missing or invalid token has this header, also one with the status 429, so that a client knows to sign in again. */
+const CHALLENGE = { 'WWW-Authenticate': 'Bearer realm="corral"' };
+
 /** Authenticates callers by their token or certificate, over HTTP and gRPC. */
 export class Authenticator {
   readonly #tokens: TokenStore;
@@ -51,7 +54,7 @@ export class Authenticator {
     const caller = token === undefined ? undefined : this.#tokens.find(token);
     if (caller !== undefined) return caller;
     const waitMs = this.#failures.take(address, this.#nowMs());
-    if (waitMs > 0) throw tooManyRequests(`too many invalid tokens from ${address}`, waitMs);
+    if (waitMs > 0) throw tooManyRequests(`too many invalid tokens from ${address}`, waitMs, CHALLENGE);
     if (token === undefined) throw unauthenticated('the Authorization header must be: Bearer <token>');
     throw unauthenticated('the token is unknown or has expired');
   }
@@ -69,7 +72,7 @@ export class Authenticator {
 
 /** The problem of a caller without a valid token. */
 export function unauthenticated(detail: string): ProblemError {
-  return new ProblemError('unauthenticated', detail, { headers: { 'WWW-Authenticate': 'Bearer realm="corral"' } });
+  return new ProblemError('unauthenticated', detail, { headers: CHALLENGE });
 }
 
 /** Of connections that have been asked about: a subject takes longer to read than a token. */

@@ -94,6 +94,8 @@ export interface ProblemView {
   readonly isCritical: boolean;
   /** Set if something has got worse after a release, and still is. */
   readonly isSuspicion?: boolean;
+  /** Set if callers report that all their recent calls to the service have failed. */
+  readonly failsCalls?: boolean;
 }
 
 export interface ProblemList {

@@ -48,7 +48,9 @@ export class TrafficMeter {
 
   countRequest(outcome: RequestOutcome | boolean, count = 1, route = OTHER_REQUESTS, durationMs?: number): void {
     if (!this.isCounting || count <= 0 || (isSignal(route) && !route.startsWith(CALL_PREFIX))) return;
-    const hasFailed = outcome === 'failed' || outcome === false;
+    // The gates count a request that hangs before it ends. Here it counts once, when its result and its duration are known.
+    if (durationMs === Infinity) return;
+    const hasFailed = outcome === 'failed' || outcome === true;
     const index = hasFailed ? TRAFFIC_FAILED : outcome === 'refused' ? TRAFFIC_UNTIMED : classOf(durationMs);
     add(this.#slices.at(-1)!.routes, route, index, count);
   }

@@ -116,6 +116,7 @@ export function decodeAnswer(text: string): CallerAnswer {
     const numbers = [
       omitted,
       answer.cacheMs ?? 0,
+      ...edges.map(({ failing = 0 }) => failing),
       ...rows.map(({ dnsTtlMs = 0 }) => dnsTtlMs),
       ...setAside.flatMap(({ sinceMs, untilMs }) => [sinceMs, untilMs]),
     ];

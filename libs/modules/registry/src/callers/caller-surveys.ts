@@ -103,9 +103,16 @@ export class CallerSurveys {
 /** One edge for each pair of services, sorted. */
 export function sumEdges(edges: Iterable<CallEdge>): CallEdge[] {
   const sums = new Map<string, CallEdge>();
-  for (const { callers, from, to } of edges) {
+  for (const { callers, failing = 0, from, to } of edges) {
     const key = `${from ?? ''}/${to}`;
-    sums.set(key, { ...(from !== undefined && { from }), to, callers: callers + (sums.get(key)?.callers ?? 0) });
+    const known = sums.get(key);
+    const failingSum = failing + (known?.failing ?? 0);
+    sums.set(key, {
+      ...(from !== undefined && { from }),
+      to,
+      callers: callers + (known?.callers ?? 0),
+      ...(failingSum > 0 && { failing: failingSum }),
+    });
   }
   return [...sums.keys()].sort().map((key) => sums.get(key)!);
 }

@@ -59,6 +59,8 @@ export interface CallEdge {
   readonly from?: string | undefined;
   readonly to: string;
   readonly callers: number;
+  /** How many of the callers report that all their recent calls have failed. Only pools that use a platform report that. */
+  readonly failing?: number | undefined;
 }
 
 /** Which service calls which. */

@@ -6,6 +6,8 @@ import type { InstanceSelector } from './usage.js';
 export const SET_ASIDE_MAX = 20;
 /** A pool that has not tried an instance again this long after its ejection has ended knows nothing about it any more. */
 const LAPSE_MS = 60_000;
+/** A pool reports its service as failing after this many failed calls in a row, if they span this time. A deployment's gap is shorter. */
+const FAILING = { countMin: 10, spanMsMin: 3000 };
 
 /**
  * Represents a pool among the callers of a service. It counts the calls to each instance, even after the instance has stopped being a
@@ -15,8 +17,13 @@ export class PoolCaller implements LocalCaller {
   readonly kind = 'pool';
   /** This callback runs when the last call to an instance has ended. */
   onIdle: ((id: string) => void) | undefined;
-  /** This callback runs when `setAside` has changed. */
-  onSetAside: (() => void) | undefined;
+  /** This callback runs when `setAside` or `failingUntilMs` has changed. */
+  onEvidence: (() => void) | undefined;
+  /** Set while every call fails. The report lapses at this time of day, unless another call fails before. */
+  failingUntilMs: number | undefined;
+  #failureCount = 0;
+  #firstFailureAtMs = 0;
+  #lastFailureAtMs = 0;
   readonly #setAside = new Map<string, SetAsideInstance>();
   readonly #inFlight = new Map<string, number>();
 
@@ -46,11 +53,32 @@ export class PoolCaller implements LocalCaller {
     for (const each of this.#setAside.values()) if (each.untilMs <= nowMs) this.#setAside.delete(each.id);
     const sinceMs = this.#setAside.get(id)?.sinceMs ?? nowMs;
     this.#setAside.set(id, { id, reason, sinceMs, untilMs: nowMs + Math.round(restMs) + LAPSE_MS });
-    this.onSetAside?.();
+    this.onEvidence?.();
   }
 
   recovered(id: string): void {
-    if (this.#setAside.delete(id)) this.onSetAside?.();
+    if (this.#setAside.delete(id)) this.onEvidence?.();
+  }
+
+  /** Notes a call that an instance has failed, or for which there was no instance. */
+  failed(): void {
+    const nowMs = Math.round(this.clock.wallClockMs());
+    if (nowMs - this.#lastFailureAtMs > LAPSE_MS) this.#failureCount = 0;
+    if (this.#failureCount === 0) this.#firstFailureAtMs = nowMs;
+    this.#failureCount += 1;
+    this.#lastFailureAtMs = nowMs;
+    if (this.#failureCount < FAILING.countMin || nowMs - this.#firstFailureAtMs < FAILING.spanMsMin) return;
+    // Each renewal is a message to a platform, so the report is renewed only when half of its time is over.
+    if ((this.failingUntilMs ?? 0) - nowMs > LAPSE_MS / 2) return;
+    this.failingUntilMs = nowMs + LAPSE_MS;
+    this.onEvidence?.();
+  }
+
+  succeeded(): void {
+    this.#failureCount = 0;
+    if (this.failingUntilMs === undefined) return;
+    this.failingUntilMs = undefined;
+    this.onEvidence?.();
   }
 
   isCalling(id: string): boolean {

@@ -156,12 +156,16 @@ export class ViewPool implements InstancePool {
     const request = { exclude, key: key == null ? undefined : keyText(key) };
     const isNoneLeft = this.#candidates.every(({ instance }) => areExcludedDown && exclude?.has(instance.id) === true);
     const candidate = this.#balancer.pick(isNoneLeft ? this.#reserve : this.#candidates, request);
-    if (candidate === undefined) throw this.#noInstance();
+    // A preview may send requests that no instance can serve, so its calls prove nothing about one.
+    const isInLane = currentLane() !== undefined;
+    if (candidate === undefined) {
+      // A retry that finds no other instance has counted as a failure already.
+      if ((exclude?.size ?? 0) === 0 && !isInLane) this.#caller.failed();
+      throw this.#noInstance();
+    }
     candidate.outstanding += 1;
     this.#caller.began(candidate.instance.id);
     let isDone = false;
-    // A preview may send requests that no instance can serve, so its calls prove nothing about one.
-    const isInLane = currentLane() !== undefined;
     return {
       instance: candidate.instance,
       done: (outcome) => {
@@ -206,7 +210,10 @@ export class ViewPool implements InstancePool {
     this.#caller.ended(candidate.instance.id);
     if (outcome === 'success') this.#streaks.noteAnswer(candidate.instance.id);
     if (outcome === 'unanswered' && !this.#streaks.noteSilence(candidate.instance.id)) return;
-    if (outcome === 'ignored' || this.#ejector === undefined) return;
+    if (outcome === 'ignored') return;
+    if (outcome === 'success') this.#caller.succeeded();
+    else this.#caller.failed();
+    if (this.#ejector === undefined) return;
     const instances = this.#byId.size;
     const { id } = candidate.instance;
     const nowMs = this.#timers.nowMs();

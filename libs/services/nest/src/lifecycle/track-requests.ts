@@ -7,7 +7,7 @@ import { serveMessagesInLanes } from '../microservices/message-lanes.js';
 import { markIfMisdirected, RECEIPT_FIELD, statusOfRpcError } from '../microservices/rpc-errors.js';
 import type { MessageHandler, Server } from '../microservices/types.js';
 
-type Counter = Pick<ProcessState, 'countRequest'>;
+type Counter = Pick<ProcessState, 'countRequest'> & Partial<Pick<ProcessState, 'traffic'>>;
 
 interface UnaryCall {
   /** Whether the caller has given up, as it does at its deadline. */
@@ -65,6 +65,7 @@ export function trackMessages(server: Server, messages: InProgress, outcomes?: C
         const count = (outcome: RequestOutcome, durationMs: number): void => {
           if (isInLane) return;
           if (!isCounted || (hasHung && outcome === 'failed')) counter?.countRequest(outcome, 1, route, durationMs);
+          else if (hasHung) counter?.traffic?.countRequest(outcome, 1, route, durationMs);
           hasHung = durationMs === Infinity;
           isCounted = true;
         };

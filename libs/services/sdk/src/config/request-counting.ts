@@ -57,12 +57,13 @@ function isCutShort(response: ServerResponse, sentBefore: number): boolean {
 /**
  * Counts the HTTP requests of the application by route, for the gates of rollouts. A request also fails if its caller gives up, or its
  * response breaks off or redirects to itself. One whose response does not begin counts as hanging before it ends, because the stage may be
- * over by then.
+ * over by then. The traffic view needs true durations instead, and passes false for `countsHanging`.
  */
 export function countRequests(
   server: Server,
   subscription: Pick<ConfigSubscription, 'countRequest'>,
   { isFailedStatus, timers }: CountingOptions,
+  countsHanging = true,
 ): void {
   subscription.countRequest('served', 0);
   const requests = OpenRequests.of(server);
@@ -92,7 +93,7 @@ export function countRequests(
       open.beganAtMs = timers.nowMs() | 0;
       open.sentBefore = socketOf(open.request).bytesWritten ?? 0;
       countGraphqlAnswer(open.response, subscription);
-      if (!isTiming) timers.setTimeout(sweep, SWEEP_MS);
+      if (!isTiming && countsHanging) timers.setTimeout(sweep, SWEEP_MS);
       isTiming = true;
     },
     ended: (open) => {

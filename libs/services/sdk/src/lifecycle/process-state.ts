@@ -175,7 +175,7 @@ export class ProcessState implements ProcessCondition {
   #countTraffic(): void {
     if (!this.#isStopping) this.#stopCountingCalls ??= countCalls(this);
     const [counting = { timers: HostClock.system.background }] = this.#subscriptions.values();
-    for (const server of this.#httpServers) countRequests(server, this.traffic, counting);
+    for (const server of this.#httpServers) countRequests(server, this.traffic, counting, false);
   }
 
   /** Makes the start wait for a server, and returns the function to call when it listens. */

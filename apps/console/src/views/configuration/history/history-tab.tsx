@@ -38,7 +38,8 @@ export function HistoryTab({ scope, status: { release: current, rollout } }: His
   const { releases } = data;
   const shown = releases.find(({ release }) => `${release}` === selected) ?? releases[0];
   if (shown === undefined) return <Empty title="No releases yet" />;
-  const from = against === '' ? shown.parent : Number(against);
+  // A comparison that was chosen for a later release would show this one backwards.
+  const from = against === '' || Number(against) >= shown.release ? shown.parent : Number(against);
   const titles = [from === 0 ? 'Before' : `Release ${from}`, `Release ${shown.release}`] as const;
   return (
     <SimpleGrid cols={{ base: 1, md: 2 }}>
@@ -67,7 +68,7 @@ export function HistoryTab({ scope, status: { release: current, rollout } }: His
           <Select
             aria-label="Compare with"
             data={[0, ...releases.map(({ release }) => release)]
-              .filter((release) => release !== shown.release)
+              .filter((release) => release < shown.release)
               .map((release) => ({
                 value: `${release}`,
                 label: release === 0 ? 'Since the beginning' : `Since release ${release}`,
@@ -138,7 +139,7 @@ function ReleaseLine({
       <Text size="xs" c="dimmed" component="span">
         {author}, <Ago atMs={createdAtMs} />
         {promotedFrom && `, promoted from ${promotedFrom}`}
-        {approvedBy && `, approved by ${approvedBy}`}
+        {approvedBy && `, approved by ${approvedBy.replace(/^token:/, '')}`}
         {note && `, ${note}`}
       </Text>
       {rejections.length > 0 && (

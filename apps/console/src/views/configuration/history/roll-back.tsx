@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { call } from '../../../common/api/call.js';
 import { Problem } from '../../../common/api/problem.js';
 import { useAction } from '../../../common/api/use-action.js';
-import { usePosted } from '../../../common/api/use-answer.js';
+import { useAnswer, usePosted } from '../../../common/api/use-answer.js';
 import { Form, openForm } from '../../../common/ui/form.js';
 import { ProblemNotice } from '../../../common/ui/problem-notice.js';
 import { describeOutcome, type Outcome, releaseOrPropose } from '../approvals/release-or-propose.js';
@@ -96,6 +96,10 @@ function RollBackForm({
   const [comment, setComment] = useState(`back to release ${release}`);
   const [isEmergency, setEmergency] = useState(false);
   const [withSecrets, setWithSecrets] = useState<true>();
+  const target = useAnswer(`${APPLICATION}/releases/{release}`, {
+    path: { ...scope, release },
+    isEnabled: release > 0,
+  });
   const planned = usePosted(`${APPLICATION}/release-plan`, {
     path: scope,
     body: { rollback: { release, withSecrets }, ...(isEmergency && { emergency: 'planned' }) },
@@ -131,6 +135,11 @@ function RollBackForm({
       <Text size="sm">
         This makes a new release with the documents of release {release}. The current release stays in the history.
       </Text>
+      {target.data?.withdrawn !== undefined && (
+        <Alert color="red" p="xs">
+          Release {release} was withdrawn: {target.data.withdrawn}
+        </Alert>
+      )}
       {planned.data?.keptSecrets === undefined ? (
         <ReleaseDiff scope={scope} from={current} to={release} byKey />
       ) : (

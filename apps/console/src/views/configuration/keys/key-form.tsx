@@ -93,7 +93,7 @@ function KeyForm({
   const type = !isPlainString(released) ? undefined : isJson && !encrypts ? 'json' : 'string';
   const finish = (draft: KeyDraft | undefined): void => {
     if (earlier !== undefined) discard(earlier);
-    if (draft !== undefined) put({ ...draft, base: table.release });
+    if (draft !== undefined) put({ ...draft, base: row?.draft?.base ?? table.release });
     onDone();
   };
   const place = (released?.isShared ?? isShared) && { document: SHARED_DOCUMENT };

@@ -8,6 +8,7 @@ import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { sharedRead } from '../../../core/feeds/shared-read.js';
 import { ApiService, type Served } from '../../../core/operations/api.service.js';
 import type { Call } from '../../../core/operations/call.js';
+import { EvacuatedHosts } from '../../registry/evacuated-hosts.js';
 import { ServiceHistories } from '../../registry/history/service-histories.js';
 import type { ConditionList, DepartureList, HostList, ServiceCondition, ServiceDepartures } from '../responses.js';
 
@@ -18,6 +19,7 @@ const START_MS = 15_000;
 /** The timeline tells within this time whether the last instance has left or was lost. */
 const RECORD_MS = 5000;
 const HOSTS_NAMED_MAX = 3;
+const REASONS_NAMED_MAX = 3;
 const TROUBLES = { failing: 'failing', 'not-ready': 'not ready' } as const;
 
 interface ServiceFacts extends Partial<ServiceDepartures> {
@@ -46,7 +48,7 @@ export function conditionOf(facts: ServiceFacts, nowMs: number): ServiceConditio
     return { service, state: 'idle', text: 'drained' };
   const parts = Object.entries(TROUBLES).flatMap(([trouble, word]) => {
     const found = idle.filter(({ cause, isNew }) => cause === trouble && !(isNew && isServed && cause === 'not-ready'));
-    return found.length === 0 ? [] : `${found.length} ${word}${detailIn(found[0]!.reason)}`;
+    return found.length === 0 ? [] : `${found.length} ${word}${detailsIn(found.map(({ reason }) => reason))}`;
   });
   if (preservedCount > 0) parts.push(`${preservedCount} guarded`);
   const where = hosts.length > HOSTS_NAMED_MAX ? `${hosts.length} hosts` : hosts.join(', ');
@@ -59,8 +61,11 @@ export function conditionOf(facts: ServiceFacts, nowMs: number): ServiceConditio
 }
 
 /** A reason repeats its cause before a colon. */
-const detailIn = (reason: string): string =>
-  reason.replace(/^[^:]*(?:: (.*))?$/su, (_all, detail?: string) => (detail ? ` (${detail})` : ''));
+function detailsIn(reasons: readonly string[]): string {
+  const details = [...new Set(reasons.flatMap((reason) => /^[^:]*: (.+)$/su.exec(reason)?.[1] ?? []))];
+  const shown = details.length > REASONS_NAMED_MAX ? [...details.slice(0, REASONS_NAMED_MAX), 'and others'] : details;
+  return shown.length === 0 ? '' : ` (${shown.join('; ')})`;
+}
 
 /** So long a lost instance without a successor is a problem. */
 const LOSS_MS = 900_000;
@@ -107,13 +112,15 @@ export class DepartureTally {
     if (this.#services.size > SERVICES_MAX) this.#services.delete(this.#services.keys().next().value!);
   }
 
-  at(nowMs: number): ServiceDepartures[] {
+  /** An instance that ends with an evacuated host was meant to, so it is no loss. */
+  at(nowMs: number, isEvacuated: (host: string) => boolean = () => false): ServiceDepartures[] {
     return [...this.#services].flatMap(([service, tally]) => {
       forgetBefore(tally, nowMs - LOSS_MS);
-      const lost = tally.losses.size;
-      const isStopped = lost === 0 && tally.lastKind === 'instance.left';
+      const losses = [...tally.losses.values()].filter(({ host }) => host === undefined || !isEvacuated(host));
+      const lost = losses.length;
+      const isStopped = lost === 0 && (tally.lastKind === 'instance.left' || tally.losses.size > 0);
       if (lost === 0 && !isStopped) return [];
-      const hosts = new Set([...tally.losses.values()].flatMap(({ host }) => host ?? []));
+      const hosts = new Set(losses.flatMap(({ host }) => host ?? []));
       return [{ service, lost, hosts: [...hosts].sort(), isStopped }];
     });
   }
@@ -188,6 +195,7 @@ export class FleetService extends ApiService<FleetOperations> {
     ensemble: Ensemble,
     private readonly log: EventLog,
     private readonly services: ServiceHistories,
+    private readonly evacuated: EvacuatedHosts,
   ) {
     super(FLEET, ensemble);
   }
@@ -239,6 +247,6 @@ export class FleetService extends ApiService<FleetOperations> {
       this.#cursor = page.cursor;
       hasMore = page.hasMore;
     }
-    return this.#tally.at(this.ensemble.clock.wallClockMs());
+    return this.#tally.at(this.ensemble.clock.wallClockMs(), (host) => this.evacuated.isFinished(host));
   }
 }

@@ -3,6 +3,7 @@ import { Failover } from '@corral/failover';
 import { ConfigStore, type ScheduledChange } from '@corral/live-config';
 import { watchInWords } from '@corral/live-config/internal';
 import { COLLISION_REMEDIES, listJobs } from '@corral/recipes/internal';
+import { type CallEdge, Registry } from '@corral/registry';
 import { type NameCollision, readNameCollisions } from '@corral/serving';
 import { inBatches } from '@corral/timing';
 import { Inject, Injectable } from '@nestjs/common';
@@ -24,6 +25,7 @@ const critical = (text: string): Finding => ({ text, isCritical: true });
 @Injectable()
 export class Problems {
   @Inject(FleetService) private readonly fleet!: FleetService;
+  @Inject(Registry) private readonly registry!: Registry;
 
   constructor(
     private readonly ensemble: Ensemble,
@@ -37,7 +39,7 @@ export class Problems {
     SHARED_MS,
     () => this.ensemble.clock.nowMs(),
     async (): Promise<readonly ProblemView[]> => {
-      const [scopes, failoverGroups, shardGroups, collisions, conditions, jobs, scheduled] = await Promise.all([
+      const [scopes, failoverGroups, shardGroups, collisions, conditions, jobs, scheduled, graph] = await Promise.all([
         this.scopes.all(),
         this.failover.groups({ signal: this.ensemble.deadline() }),
         namesBelow(this.ensemble.client, '/sharding', this.ensemble.deadline()),
@@ -45,6 +47,7 @@ export class Problems {
         this.fleet.conditions(),
         listJobs(this.ensemble.client, this.ensemble.clock.wallClockMs(), { signal: this.ensemble.deadline() }),
         this.store.schedule.problems({ signal: this.ensemble.deadline() }),
+        this.registry.callGraph({ signal: this.ensemble.deadline() }),
       ]);
       const ofServices = conditions.flatMap(({ service: name, state, text }): ProblemView[] =>
         state === 'idle' ? [] : [{ kind: 'service', name, text, isCritical: state === 'unserved' }],
@@ -66,6 +69,7 @@ export class Problems {
         ...found.flat(2),
         ...ofSuspects,
         ...scheduled.map(problemOfScheduled),
+        ...problemsOfCalls(graph.edges),
         ...ofServices,
         ...ofJobs,
         ...collisions.flatMap(problemsOfServices),
@@ -112,6 +116,20 @@ export class Problems {
       ? undefined
       : critical(length === 1 ? '1 shard is not served' : `${length} shards are not served`);
   }
+}
+
+/** A service whose checks pass may still fail its callers, so what they report counts by itself. */
+function problemsOfCalls(edges: readonly CallEdge[]): ProblemView[] {
+  return edges.flatMap(({ callers, failing, from, to: name }): ProblemView[] => {
+    if (failing === undefined) return [];
+    const who =
+      failing === callers
+        ? (from ?? 'its callers')
+        : `${failing} of ${callers} ${from === undefined ? 'callers' : `replicas of ${from}`}`;
+    return [
+      { kind: 'service', name, text: `all recent calls from ${who} have failed`, isCritical: true, failsCalls: true },
+    ];
+  });
 }
 
 function problemOfScheduled({ id, outcome, reverts, scope }: ScheduledChange): ProblemView {

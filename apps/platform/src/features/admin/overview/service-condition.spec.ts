@@ -42,11 +42,15 @@ describe('a lost instance', () => {
       const subject = { kind: 'service', name: 'web' };
       tally.take({ atMs: Number(second) * 1000, kind: `instance.${kind}`, process, host, subject } as never);
     }
-    return tally.at(200_000)[0]?.lost ?? 0;
+    return tally.at(200_000, (host) => host === 'evacuated')[0]?.lost ?? 0;
   };
 
   it('is no problem if a supervisor has restarted it before its loss was declared', () => {
     expect(lostCount('0 registered a h1', '100 registered b h1', '107 lost a h1')).toBe(0);
+  });
+
+  it('is no problem if its host was evacuated', () => {
+    expect(lostCount('0 registered a evacuated', '0 registered b h1', '107 lost a evacuated', '107 lost b h1')).toBe(1);
   });
 
   it('stays one if the newcomer is on another host, has replaced another, or has started with it', () => {

@@ -3,6 +3,7 @@ import { invalidField, Journal } from '@corral/api/internal';
 import { BadVersionError, type Client, NodeExistsError, NoNodeError, NotEmptyError } from '@corral/client';
 import { noneIfMissing } from '@corral/client/internal';
 import { childPath } from '@corral/model';
+import { formatZxid } from '@corral/primitives';
 import { Injectable } from '@nestjs/common';
 import { Ensemble } from '../../../core/ensemble/ensemble.js';
 import { ApiService, type Served, type ServedCall } from '../../../core/operations/api.service.js';
@@ -77,11 +78,22 @@ export class ZnodeService extends ApiService<ZnodeOperations> {
   }
 
   /** @throws ProblemError, of the kind `conflict` if the znode has another version */
-  async #set({ path, version, ...input }: SetZnodeDto): Promise<WrittenZnode> {
+  async #set({ changedZxid, path, version, ...input }: SetZnodeDto): Promise<WrittenZnode> {
     checkReadable(path);
+    await this.#checkIsSame(path, changedZxid);
     const options = { version, signal: this.ensemble.deadline() };
     const stat = await this.ensemble.client.set(path, bytesOf(input), options).catch(asProblem(path));
     return { path, version: stat.version };
+  }
+
+  /** @throws ProblemError unless the znode is the one that the caller has seen */
+  async #checkIsSame(path: string, changedZxid: string | undefined): Promise<void> {
+    if (changedZxid === undefined) return;
+    const { client } = this.ensemble;
+    const call = { signal: this.ensemble.deadline() };
+    const [, stat] = await Promise.all([client.sync(path, call), client.exists(path, call)]);
+    if (stat === undefined) throw missing(path);
+    if (formatZxid(stat.mzxid) !== changedZxid) throw outdated(path);
   }
 
   /** Counts the znodes below a path. @throws ProblemError */
@@ -91,8 +103,9 @@ export class ZnodeService extends ApiService<ZnodeOperations> {
   }
 
   /** Deletes a znode with its descendants, unless there are more of them than the caller has stated. @throws ProblemError */
-  async #delete({ descendants = 0, path, version }: DeleteQuery): Promise<void> {
+  async #delete({ changedZxid, descendants = 0, path, version }: DeleteQuery): Promise<void> {
     checkDeletable(path);
+    await this.#checkIsSame(path, changedZxid);
     const { client } = this.ensemble;
     const signal = this.ensemble.deadline(LONG_MS_MAX);
     if (descendants === 0)

@@ -17,6 +17,13 @@ import type { ChildPage, DescendantCount, WrittenZnode, ZnodeView } from '../res
 const PATH_LENGTH_MAX = 8_192;
 /** Members accept requests of 1 MiB by default; in Base64 that is a third more. */
 const DATA_LENGTH_MAX = 4_194_304;
+const CHANGED_ZXID = {
+  description:
+    'Expected changedZxid; 409 if it differs. Unlike the version, it differs for a znode that was created again',
+  optional: true,
+  min: 1,
+  max: 18,
+};
 const VERSION = { min: 0, max: 2_147_483_647 };
 
 /** Names a znode. */
@@ -64,6 +71,9 @@ export class DeleteQuery extends PathQuery {
     max: 1_000_000_000,
   })
   readonly descendants?: number;
+
+  @TextField(CHANGED_ZXID)
+  readonly changedZxid?: string;
 }
 
 /** Data for a znode. */
@@ -88,6 +98,9 @@ export class CreateZnodeDto extends ZnodeDataDto {
 export class SetZnodeDto extends ZnodeDataDto {
   @IntegerField({ description: 'Expected version; 409 if it differs', ...VERSION })
   readonly version!: number;
+
+  @TextField(CHANGED_ZXID)
+  readonly changedZxid?: string;
 }
 
 /** A znode may belong to any team, so even reading the tree requires the admin role on everything. */

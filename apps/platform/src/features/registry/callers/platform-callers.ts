@@ -212,10 +212,18 @@ export class PlatformCallers implements CallerRelay, OnApplicationShutdown {
     const edges = [...this.#proxies].flatMap((proxy) => proxy.edges());
     const serviceOf = this.#serviceFinder();
     for (const [to, { readers, streams }] of this.#services) {
-      for (const caller of streams) edges.push({ from: serviceOf(caller), to, callers: 1 });
+      const failing = this.#failingKeysOf(to);
+      for (const caller of streams)
+        edges.push({ from: serviceOf(caller), to, callers: 1, failing: Number(failing.has(caller.key)) });
       for (const { untilMs } of readers.values()) if (untilMs > nowMs) edges.push({ to, callers: 1 });
     }
     return sumEdges(edges);
+  }
+
+  #failingKeysOf(service: string): Set<string | undefined> {
+    const wallClockMs = this.clock.wallClockMs();
+    const reports = this.#reports.of(service).filter(({ failingUntilMs = 0 }) => failingUntilMs > wallClockMs);
+    return new Set(reports.map(({ key }) => key));
   }
 
   onApplicationShutdown(): void {

@@ -85,6 +85,7 @@ function trafficOf(
   const sample = sampleOf(instances);
   const scale = poolOf(instances).length / sample.length;
   const [routes, calls, byId] = [new Map<string, Rates>(), new Map<string, Rates>(), new Map<string, Rates>()];
+  const byRouteAndId = new Map<string, Map<string, Rates>>();
   const total: Rates = [];
   const ratesIn = (all: Map<string, Rates>, name: string): Rates => all.get(name) ?? all.set(name, []).get(name)!;
   for (const { id } of sample) {
@@ -96,6 +97,7 @@ function trafficOf(
         counts.forEach((count, at) => (rates[at] = (rates[at] ?? 0) + (count * factor * 1000) / report.periodMs));
       const isCall = name.startsWith(CALL_PREFIX);
       addTo(isCall ? ratesIn(calls, calleeOf(name.slice(CALL_PREFIX.length))) : ratesIn(routes, name), scale);
+      if (!isCall) addTo(ratesIn(byRouteAndId.get(name) ?? byRouteAndId.set(name, new Map()).get(name)!, id), 1);
       if (!isSummed(name)) continue;
       addTo(total, scale);
       addTo(own, 1);
@@ -108,7 +110,7 @@ function trafficOf(
   return {
     service,
     total: figuresOf(total),
-    routes: busiestFirst(routes),
+    routes: busiestFirst(routes).map((route) => ({ ...route, instances: listOf(byRouteAndId.get(route.name)!) })),
     calls: busiestFirst(calls),
     instances: listOf(byId),
     silent: sample.map(({ id }) => id).filter((id) => !byId.has(id)),

@@ -14,6 +14,8 @@ export interface AppliedState {
   readonly confirms: boolean;
   /** The instances that the reader avoids because its calls have failed there. */
   readonly setAside?: readonly SetAsideInstance[] | undefined;
+  /** Says that all recent calls of the reader have failed. The statement lapses at this time of day. */
+  readonly failingUntilMs?: number | undefined;
 }
 
 /**

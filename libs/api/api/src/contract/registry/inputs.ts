@@ -398,4 +398,12 @@ export class CallerReportDto {
     max: SET_ASIDE_MAX,
   })
   readonly setAside?: readonly SetAsideDto[];
+
+  @IntegerField({
+    description: 'Says that all its recent calls have failed. It lapses at this time, in milliseconds since 1970',
+    optional: true,
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+  })
+  readonly failingUntilMs?: number;
 }

@@ -47,13 +47,18 @@ export interface NamedTraffic extends TrafficFigures {
   readonly name: string;
 }
 
+export interface RouteTraffic extends NamedTraffic {
+  /** The figures of the route at each instance that has reported it. */
+  readonly instances: readonly NamedTraffic[];
+}
+
 /** The traffic of a service in about the last ten seconds. The rates of a sample are scaled to all serving instances. */
 export interface ServiceTraffic {
   readonly service: string;
   /** All requests together, without the runs of jobs. */
   readonly total: TrafficFigures;
   /** The routes and the jobs, the busiest first. The name of a job begins with `job `. */
-  readonly routes: readonly NamedTraffic[];
+  readonly routes: readonly RouteTraffic[];
   /** The HTTP calls that the service makes, by the name of the called service, or else by host. */
   readonly calls: readonly NamedTraffic[];
   /** The instances that have reported, by their ids. */

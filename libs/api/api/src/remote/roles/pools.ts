@@ -109,7 +109,7 @@ class WatchedInstances implements InstanceSource {
     parts.caller.onIdle = (id) => {
       if (this.#notUp.has(id)) this.#report();
     };
-    parts.caller.onSetAside = () => this.#report();
+    parts.caller.onEvidence = () => this.#report();
     void this.#watch(context);
   }
 
@@ -164,6 +164,7 @@ class WatchedInstances implements InstanceSource {
   #report(): void {
     const { caller, progress } = this.#parts;
     const released = [...this.#notUp].filter((id) => !caller.isCalling(id));
-    progress.set({ ...progress.state, revision: this.#revision, released, setAside: caller.setAside });
+    const { failingUntilMs, setAside } = caller;
+    progress.set({ ...progress.state, revision: this.#revision, released, setAside, failingUntilMs });
   }
 }
