@@ -11,6 +11,7 @@ import { useViews } from '../views/views.js';
 
 const FOUND_MAX = 12;
 const TYPING_MS = 200;
+const KEY_SEARCH = 'keys';
 
 /** Opens the command palette with the mouse. */
 export function PaletteButton(): React.JSX.Element {
@@ -60,6 +61,15 @@ function usePlaces(openCount: number): SpotlightActionData[] {
   ];
 }
 
+/** A match in the name comes before one in the description. The search for keys matches every text, so it comes last. */
+function matching(query: string, entries: readonly object[]): SpotlightActionData[] {
+  const has = (text = ''): boolean => text.toLowerCase().includes(query.trim().toLowerCase());
+  const rankOf = ({ id, label }: SpotlightActionData): number => (id === KEY_SEARCH ? 2 : Number(!has(label)));
+  return (entries as SpotlightActionData[])
+    .filter(({ description, label }) => has(label) || has(description))
+    .sort((a, b) => rankOf(a) - rankOf(b));
+}
+
 function selectFirstOnEnter({ currentTarget, key }: React.KeyboardEvent<HTMLElement>): void {
   if (key !== 'Enter' || currentTarget.querySelector('[data-action][data-selected]') !== null) return;
   currentTarget.querySelector<HTMLElement>('[data-action]')?.click();
@@ -87,7 +97,7 @@ export function Palette(): React.JSX.Element {
     onClick: () => navigate(kind === 'application' ? `/configuration/${name}` : path`/services/${name}?instance=${id}`),
   }));
   const keySearch = {
-    id: 'keys',
+    id: KEY_SEARCH,
     label: `Find ${query.trim()} in keys and values`,
     leftSection: <Icon path={mdiMagnify} />,
     onClick: () => navigate(path`/configuration?search=${query.trim()}`),
@@ -98,6 +108,7 @@ export function Palette(): React.JSX.Element {
       onQueryChange={setQuery}
       onSpotlightOpen={() => setOpenCount((count) => count + 1)}
       actions={[...views, ...places, ...matches, ...(found.data === undefined ? [] : [keySearch])]}
+      filter={matching}
       shortcut={['mod + K', '/']}
       limit={views.length + FOUND_MAX}
       highlightQuery
