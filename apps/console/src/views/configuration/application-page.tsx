@@ -20,7 +20,7 @@ import { IncomingPromotion } from './compare/incoming-promotion.js';
 import { DocumentsTab } from './documents/documents-tab.js';
 import { EffectiveDefaults, EffectiveTab } from './effective-tab.js';
 import { HistoryTab } from './history/history-tab.js';
-import { askToGoBack } from './history/roll-back.js';
+import { askToGoBack, askToRollBack } from './history/roll-back.js';
 import { KeysTab } from './keys/keys-tab.js';
 import { openPolicy } from './policy-form.js';
 import { DraftBar } from './publish/draft-bar.js';
@@ -95,6 +95,11 @@ function Actions({ scope, status: { release, removal, rollout } }: ScopeProps): 
       {may('viewer', { namespace }) && (
         <Button variant="default" onClick={() => openPolicy(namespace)}>
           Policy
+        </Button>
+      )}
+      {removal !== undefined && may('editor', subjectOf(scope)) && (
+        <Button variant="default" onClick={() => askToRollBack(scope, removal.release, release)}>
+          Restore …
         </Button>
       )}
       {release > 1 && rollout === undefined && may('editor', subjectOf(scope)) && (

@@ -191,18 +191,18 @@ function People({ isHolding = false, kind, name, pick }: PeopleProps): React.JSX
   const { data } = useAnswer(`/v1/${kind}/{name}`, { path: { name }, refreshMs: HOLDER_TABLE_REFRESH_MS });
   if (data === undefined) return null;
   const all = pick(data);
-  const [revoked] = (isHolding && data.revoked) || [];
-  if (all.length === 0 && revoked !== undefined)
-    return (
-      <Badge
-        tt="none"
-        variant="light"
-        color="orange"
-        title="Its token was revoked. It keeps its place until its lease has expired"
-      >
-        revoked {shortenIds(revoked.id)}
-      </Badge>
-    );
+  const revoked = ((isHolding && data.revoked) || []).slice(0, NAMED_MAX).map(({ id }) => (
+    <Badge
+      key={id}
+      tt="none"
+      variant="light"
+      color="orange"
+      title="Its token was revoked. It keeps its place until its lease has expired"
+    >
+      revoked {shortenIds(id)}
+    </Badge>
+  ));
+  if (all.length === 0 && revoked.length > 0) return <>{revoked}</>;
   if (all.length === 0) {
     return (
       <Text size="sm" c="dimmed" component="span">
@@ -224,6 +224,7 @@ function People({ isHolding = false, kind, name, pick }: PeopleProps): React.JSX
             ))}
             <More count={all.length - first.length} visibleFrom="sm" />
             <More count={all.length - 1} hiddenFrom="sm" />
+            {revoked}
           </Group>
         </UnstyledButton>
       </Popover.Target>

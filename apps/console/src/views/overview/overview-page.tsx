@@ -14,6 +14,7 @@ import { InstancesBar } from '../../common/registry/instances-bar.js';
 import { type ServiceStatus, useSummary } from '../../common/registry/summary.js';
 import { Ago } from '../../common/ui/ago.js';
 import { Card } from '../../common/ui/card.js';
+import { REGISTERING } from '../../common/registry/registering.js';
 import { Command } from '../../common/ui/command.js';
 import { Icon } from '../../common/ui/icon.js';
 import { Lines } from '../../common/ui/lines.js';
@@ -207,7 +208,7 @@ function ServiceTiles({
           <Text size="sm" c="dimmed">
             No service is registered. This registers one:
           </Text>
-          <Command>{`corral service register quotes 127.0.0.1:8080 --url ${document.baseURI.replace(/\/$/, '')}`}</Command>
+          <Command>{REGISTERING}</Command>
         </Stack>
       )}
       <Lines>

@@ -8,6 +8,7 @@ import { Empty } from '../../common/ui/empty.js';
 import { RowLink } from '../../common/ui/link.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
+import { REGISTERING } from '../../common/registry/registering.js';
 import { useUrlState } from '../../common/ui/use-url-state.js';
 
 const COLUMNS: readonly Column<ServiceStatus>[] = [
@@ -74,7 +75,7 @@ export function ServicesPage(): React.JSX.Element {
       <ProblemNotice problem={data === undefined ? problem : undefined} />
       {data === undefined && problem === undefined && <Skeleton h={200} />}
       {data?.services.length === 0 && (
-        <Empty title="No service is registered" command="corral service register quotes 127.0.0.1:8080">
+        <Empty title="No service is registered" command={REGISTERING}>
           Services register themselves, with a library, over HTTP or gRPC. This command does it for a program that does
           not.
         </Empty>

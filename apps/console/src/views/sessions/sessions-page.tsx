@@ -156,7 +156,7 @@ function SessionDetails({ id, onClose }: { readonly id: string; readonly onClose
       title={`Session ${id}`}
       closeButtonProps={{ 'aria-label': 'Close' }}
     >
-      {hasEnded && <Text c="dimmed">It has ended.</Text>}
+      {hasEnded && <Text c="dimmed">It has ended, or has never existed.</Text>}
       {session !== undefined && <Details session={session} onClose={onClose} />}
     </Drawer>
   );

@@ -64,7 +64,7 @@ export function useSession(id: string): { readonly session: SessionView | undefi
     refreshMs: REFRESH_MS,
   });
   const session = data?.sessions.find((each) => each.id === id);
-  return { session, hasEnded: data !== undefined && session === undefined };
+  return { session, hasEnded: id !== '' && session === undefined && (data !== undefined || before === undefined) };
 }
 
 /** The session that owns an ephemeral znode. A session lists only its first few znodes, so a search must ask the znode itself. */

@@ -173,7 +173,9 @@ function Moves({ isPinned, owner, shard, status: { group, workers } }: TileMenuP
   );
   return (
     <>
-      <Menu.Label>Move shard {shard} to</Menu.Label>
+      <Menu.Label>
+        {isPinned ? 'Unpin and move' : 'Move'} shard {shard} to
+      </Menu.Label>
       {others.map(({ id }) => (
         <Menu.Item key={id} onClick={() => move.run(id)}>
           {shortenIds(id)}

@@ -13,6 +13,7 @@ import { Form, openForm } from '../../common/ui/form.js';
 import { RowButton } from '../../common/ui/link.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
+import { describeTime } from '../../common/ui/time.js';
 
 const COLORS = { valid: 'teal', expiring: 'yellow', expired: 'red' } as const;
 
@@ -30,6 +31,9 @@ function expiryText({ expiresAtMs, state }: TokenInfo): string {
   if (expiresAtMs === undefined) return 'never';
   return `${state === 'valid' ? '' : `${state}: `}${new Date(expiresAtMs).toISOString().slice(0, 10)}`;
 }
+
+const graceText = ({ earlierSecretUntilMs: untilMs }: TokenInfo): string =>
+  untilMs === undefined ? '' : `An earlier secret works until ${describeTime(untilMs)}.`;
 
 function Actions({ name, source }: TokenInfo): React.JSX.Element {
   if (source === 'file')
@@ -66,14 +70,29 @@ const COLUMNS: readonly Column<TokenInfo>[] = [
     title: 'Name',
     sortBy: ({ name }) => name,
     cell: (token) => (
-      <RowButton onClick={() => openForm(token.name, () => <Text>{grantsText(token)}</Text>)}>{token.name}</RowButton>
+      <RowButton
+        onClick={() =>
+          openForm(token.name, () => (
+            <Text>
+              {grantsText(token)}. It expires: {expiryText(token)}. {graceText(token)}
+            </Text>
+          ))
+        }
+      >
+        {token.name}
+      </RowButton>
     ),
   },
   {
     name: 'expires',
     title: 'Expires',
     sortBy: ({ expiresAtMs }) => expiresAtMs ?? Number.MAX_SAFE_INTEGER,
-    cell: (token) => <Dot color={COLORS[token.state]}>{expiryText(token)}</Dot>,
+    cell: (token) => (
+      <Dot color={COLORS[token.state]} title={graceText(token)}>
+        {expiryText(token)}
+        {token.earlierSecretUntilMs !== undefined && ', an earlier secret still works'}
+      </Dot>
+    ),
   },
   {
     name: 'grants',
@@ -131,6 +150,9 @@ const NEW_ROW: GrantRow = { role: 'viewer', scope: 'namespace', name: '', sectio
 const hasSection = ({ role, scope }: Pick<GrantRow, 'role' | 'scope'>): boolean =>
   role === 'editor' && scope === 'namespace';
 
+/** Such a text would be taken as one name, and the grant would cover nothing. */
+const isListOrPattern = ({ name, scope }: GrantRow): boolean => scope !== EVERYTHING && /,|\*./u.test(name);
+
 function IssueForm({ close }: Pick<TokenFormProps, 'close'>): React.JSX.Element {
   const [name, setName] = useState('');
   const [days, setDays] = useState<number | string>('');
@@ -153,7 +175,9 @@ function IssueForm({ close }: Pick<TokenFormProps, 'close'>): React.JSX.Element 
       submit="Issue"
       onSubmit={() => issue.run(undefined)}
       onCancel={close}
-      isValid={name !== '' && rows.every((row) => row.name !== '' || row.scope === EVERYTHING)}
+      isValid={
+        name !== '' && rows.every((row) => row.scope === EVERYTHING || (row.name !== '' && !isListOrPattern(row)))
+      }
       isRunning={issue.isRunning}
       problem={issue.problem}
     >
@@ -219,6 +243,7 @@ function GrantFields({
         placeholder={isNamespace ? 'shop, shop/pricing or *' : 'orders, shop- or *'}
         value={row.scope === EVERYTHING ? '*' : row.name}
         disabled={row.scope === EVERYTHING}
+        error={isListOrPattern(row) && 'Add a grant for each name. A star may stand only at the end of a prefix'}
         onChange={({ target }) => onChange({ ...row, name: target.value.trim() })}
       />
       {hasSection(row) && (

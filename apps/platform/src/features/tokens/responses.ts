@@ -12,6 +12,8 @@ export interface TokenInfo {
   /** When the token got its present secret. */
   readonly issuedAtMs?: number | undefined;
   readonly issuedBy?: string | undefined;
+  /** Until when a secret that a rotation has replaced still works. */
+  readonly earlierSecretUntilMs?: number | undefined;
 }
 
 export interface TokenList {

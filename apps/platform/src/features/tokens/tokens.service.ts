@@ -147,12 +147,21 @@ async function checkGrants({ grants, name }: TokenRef & TokenGrantsDto): Promise
 }
 
 function describeToken(
-  { expiresAtMs, grants, issuedAtMs, issuedBy, name }: Omit<TokenInfo, 'source' | 'state'>,
+  {
+    expiresAtMs,
+    grants,
+    issuedAtMs,
+    issuedBy,
+    name,
+    replaced = [],
+  }: Omit<TokenInfo, 'source' | 'state'> & Pick<StoredToken, 'replaced'>,
   source: TokenInfo['source'],
   nowMs: number,
 ): TokenInfo {
   const endMs = expiresAtMs ?? Infinity;
   const warningMs = Math.min(WARNING_MS_MAX, (endMs - (issuedAtMs ?? 0)) / 3);
   const state = endMs <= nowMs ? 'expired' : endMs - nowMs <= warningMs ? 'expiring' : 'valid';
-  return { name, source, grants, state, expiresAtMs, issuedAtMs, issuedBy };
+  const graceEndMs = Math.max(...replaced.map((each) => each.expiresAtMs));
+  const earlierSecretUntilMs = graceEndMs > nowMs ? graceEndMs : undefined;
+  return { name, source, grants, state, expiresAtMs, issuedAtMs, issuedBy, earlierSecretUntilMs };
 }

@@ -1,11 +1,12 @@
 import { Button, Group, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { useMay } from '../../../common/access/identity.js';
+import { useIdentity, useMay } from '../../../common/access/identity.js';
 import { call } from '../../../common/api/call.js';
 import type { ScopeStatus } from '../../../common/api/types.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer } from '../../../common/api/use-answer.js';
 import { Form, openForm } from '../../../common/ui/form.js';
+import { savedAuthor } from '../publish/publish-form.js';
 import { APPLICATION, type Scope, subjectOf } from '../scope.js';
 
 /** A gradual release that is on its way. */
@@ -56,8 +57,12 @@ function AbortForm({
   onDone,
 }: RolloutButtonsProps & { readonly onDone: () => void }): React.JSX.Element {
   const [reason, setReason] = useState('');
+  const { isAuthenticated, name } = useIdentity();
+  const author = isAuthenticated ? name : savedAuthor();
+  // An outcome has no author of its own.
+  const body = { reason: author === undefined ? reason : `${reason} (aborted by ${author})` };
   const { isRunning, problem, run } = useAction(
-    () => call('post', `${APPLICATION}/rollout/abort`, { path: scope, body: { reason } }),
+    () => call('post', `${APPLICATION}/rollout/abort`, { path: scope, body }),
     { done: () => `All instances go back to release ${base}`, onDone, showsProblem: true },
   );
   return (
