@@ -1976,6 +1976,7 @@ export interface components {
       readonly expiresAtMs?: number;
       readonly issuedAtMs?: number;
       readonly issuedBy?: string;
+      readonly earlierSecretUntilMs?: number;
     };
     readonly TokenList: { readonly tokens: readonly components['schemas']['TokenInfo'][] };
     readonly ChangeList: {

@@ -89,8 +89,7 @@ const COLUMNS: readonly Column<TokenInfo>[] = [
     sortBy: ({ expiresAtMs }) => expiresAtMs ?? Number.MAX_SAFE_INTEGER,
     cell: (token) => (
       <Dot color={COLORS[token.state]} title={graceText(token)}>
-        {expiryText(token)}
-        {token.earlierSecretUntilMs !== undefined && ', an earlier secret still works'}
+        {expiryText(token) + (token.earlierSecretUntilMs === undefined ? '' : ', an earlier secret still works')}
       </Dot>
     ),
   },
