@@ -55,8 +55,17 @@ async function runWith(flags: RunFlags, urls: readonly string[] | undefined, set
       // The credentials have been read by now. They are deleted from this process's environment, because checks, validators and reload
       // commands inherit it, as the program does.
       if (flags.hideCredentials !== false) for (const name of CREDENTIALS) delete process.env[name];
-      const run = (incarnation?: string): Promise<number> =>
-        runProcess({ ...settings, api, host, incarnation, keys, logger, isCorralLocal: namesOnlyLoopback(flags) });
+      const run = (incarnation?: string, laneFailureCount?: () => number): Promise<number> =>
+        runProcess({
+          ...settings,
+          api,
+          host,
+          incarnation,
+          keys,
+          laneFailureCount,
+          logger,
+          isCorralLocal: namesOnlyLoopback(flags),
+        });
       if (upstreams.length === 0) return await run(settings.incarnation);
       const { withUpstreams } = await import('./with-upstreams.js');
       return await withUpstreams(upstreams, settings, { ...connection, logger }, run);

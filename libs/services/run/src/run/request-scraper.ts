@@ -5,6 +5,7 @@ import { OTHER_REQUESTS } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
 import { pauseUnlessAborted, withLimit } from '@corral/timing';
 import { HttpStatusError } from './http-requests.js';
+import { LaneFailures } from './lane-failures.js';
 import type { MetricsSpec, RunOptions } from './options.js';
 import { openRequestsIn, type PageCounts, routesIn, type RouteTotals, sumRoutes } from './request-metrics.js';
 
@@ -25,7 +26,7 @@ const FALLING =
   'its counters keep falling, so only some requests count; let the page show the sum of all worker processes';
 
 export interface ScraperParts {
-  readonly options: Pick<RunOptions, 'check' | 'host' | 'logger' | 'timing'>;
+  readonly options: Pick<RunOptions, 'check' | 'host' | 'laneFailureCount' | 'logger' | 'timing'>;
   readonly subscription:
     Pick<ConfigSubscriptionHandle, 'countRequest' | 'isAskedForCounts' | 'setCountProblem'> | undefined;
   readonly traffic: TrafficMeter;
@@ -39,6 +40,7 @@ export class RequestScraper {
   readonly #spec: MetricsSpec;
   readonly #parts: ScraperParts;
   readonly #hanging = new HangingRequests();
+  readonly #laneFailures = new LaneFailures();
   readonly #highest = new HighestCounts();
   /** The count of users' requests is absent until the first reading of a process. */
   #requests: UserRequests | undefined;
@@ -106,7 +108,7 @@ export class RequestScraper {
 
   /** Resolves with why the page gives no counts, if it does not. */
   async #count(signal: AbortSignal): Promise<string | undefined> {
-    const { checkCount, subscription, traffic } = this.#parts;
+    const { checkCount, options, subscription, traffic } = this.#parts;
     const pages = await this.#read(signal);
     const readings = pages.map((page) => routesIn(page, this.#spec));
     const [first, second, third] = readings.map((routes) => routes && sumRoutes(routes.values()));
@@ -118,6 +120,8 @@ export class RequestScraper {
     // Each page may come from another worker, so all of them show whether the counters fall.
     const counts = [first, second, third].flatMap((page) => (page ? this.#highest.next(page) : [])).at(-1);
     const grown = counts && this.#requests?.since(counts, { checks, scrapes: pages.length });
+    const dueToLanes = this.#laneFailures.next(grown?.failed ?? 0, options.laneFailureCount?.() ?? 0);
+    if (grown !== undefined) grown.failed -= dueToLanes;
     // A counter that appears later has started at zero, so its first requests count too.
     if (grown === undefined) this.#requests = new UserRequests(counts ?? NO_COUNTS);
     if (counts === undefined) return NO_COUNTER;

@@ -155,10 +155,12 @@ class Exchange implements LinkUser {
     this.sendRequest();
     try {
       await route.call(gone, (target) => this.#send(target), this.#lane);
+      if (this.#lane !== undefined && this.#answer!.status >= 500) route.onLaneFailure?.();
       // An event stream has no end, and its client reconnects. Any other answer would be lost, so it may finish.
       if (this.#watch && EVENT_STREAM.test(this.#answer!.fields['content-type'] ?? '')) this.#endIfReplaced();
     } catch (error) {
       this.#dropLink();
+      if (this.#lane !== undefined) route.onLaneFailure?.();
       if (gone.aborted) return;
       route.onFailure(error);
       // An EventSource reconnects after a broken connection, but gives up for good after a status of 502 or 503.

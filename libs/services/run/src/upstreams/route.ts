@@ -12,6 +12,8 @@ export interface Route {
   readonly lane?: string | undefined;
   /** Calls `send` with a target, and again with another if no server has acted on the request. */
   call<T>(signal: AbortSignal, send: (target: Target) => Promise<T>, lane?: string): Promise<T>;
+  /** Is told of each call in a lane that has failed, or has got a server's error. */
+  readonly onLaneFailure?: () => void;
   /** Resolves when another active has taken over, or the signal aborts. Only a group has this method. */
   untilReplaced?(signal: AbortSignal): Promise<void>;
   /** Counts an open connection as a call until the signal aborts, and calls `onDrain` once if its instance drains or vanishes. Only a service has this method. */

@@ -16,6 +16,8 @@ const POLL_MS = 250;
 
 /** The ports on loopback through which a program calls other services. */
 export class Upstreams {
+  /** How many calls in lanes have failed so far. */
+  laneFailureCount = 0;
   readonly #ports: Ports;
   readonly #clock: HostClock;
   readonly #holders: RoleHolders;
@@ -67,6 +69,7 @@ export class Upstreams {
         },
         hold: ({ id }, signal, onDrain) => hold(pool, id!, signal, onDrain),
         onFailure,
+        onLaneFailure: () => (this.laneFailureCount += 1),
       };
     }
     // The second call begins the watch, so that the active is known if Corral is down by the time of the program's first call.
