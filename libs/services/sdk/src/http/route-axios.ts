@@ -1,5 +1,6 @@
 import { BAGGAGE, baggageWithLane, laneOfCall } from '@corral/registry/internal';
 import { anySignal } from './any-signal.js';
+import { agentsInLane } from '../lanes/lane-agents.js';
 import { directAxiosOptions, isProxyExcluded } from './no-proxy.js';
 import type { ServiceRoutes } from './service-routes.js';
 
@@ -11,6 +12,8 @@ interface AxiosConfig {
   readonly timeout?: number | string;
   readonly data?: unknown;
   readonly headers?: Readonly<Record<string, unknown>>;
+  readonly httpAgent?: object;
+  readonly httpsAgent?: object;
   readonly signal?: AbortSignal;
   readonly cancelToken?: { readonly promise: Promise<unknown> };
 }
@@ -45,13 +48,14 @@ export function routeAxios(axios: AxiosLike, routes: ServiceRoutes): () => void 
         ([name]) => Reflect.get(config, name) === undefined,
       );
       const { lane, ...headers } = laneFieldsOf(config);
+      const changes = { ...Object.fromEntries(direct), ...headers };
+      if (lane !== undefined) Object.assign(changes, agentsInLane({ ...config, ...changes }, lane));
       const response = await routes.call(url, {
         lane,
         signal: signalOf(config),
         body: data,
         timeoutMs: Number(config.timeout) || (config.signal && Infinity),
-        send: (address, signal) =>
-          send({ ...Object.fromEntries(direct), ...headers, url: address, baseURL: undefined, signal }),
+        send: (address, signal) => send({ ...changes, url: address, baseURL: undefined, signal }),
       });
       return withConfig(response, config);
     } catch (error) {

@@ -2,8 +2,9 @@ import { systemTimers } from '@corral/client';
 import { currentLane } from '@corral/registry/internal';
 import { afterEach, expect, it } from '@jest/globals';
 import { once } from 'node:events';
-import { createServer, type RequestListener, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type Agent, createServer, get, type RequestListener, type Server } from 'node:http';
+import { type AddressInfo, Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { countCalls } from '../config/call-counting.js';
 import { countRequests } from '../config/request-counting.js';
 import { type AxiosLike, routeAxios } from '../http/route-axios.js';
@@ -38,6 +39,30 @@ it('gives a request only its own lane, although requests share a connection', as
   );
   const post = (init = {}): Promise<string> => textOf(url, { ...init, method: 'POST', body: 'x'.repeat(200_000) });
   expect([await post(IN_LANE), await post(), await post(IN_LANE)]).toEqual(['pr-1', 'undefined', 'pr-1']);
+});
+
+it('does not give the lane of the request that has opened a connection to the callbacks of later requests', async () => {
+  const database = new URL(await listen((_request, response) => response.end()));
+  let connection: Socket | undefined;
+  const url = await listen((_request, response) => {
+    connection ??= new Socket().connect(Number(database.port), database.hostname);
+    connection.once('data', () => response.end(String(currentLane()))).write('GET / HTTP/1.1\r\nHost: a\r\n\r\n');
+  });
+  await textOf(url, IN_LANE);
+  const lane = await textOf(url);
+  connection!.destroy();
+  expect(lane).toBe('undefined');
+});
+
+it('names the lane in a call with axios whose baggage a tracer replaces', async () => {
+  const routes = routesTo(await listen((request, response) => response.end(request.headers['baggage'])));
+  const request = ({ httpAgent: agent, url }: { httpAgent?: Agent; url: string }): Promise<string> =>
+    new Promise((resolve) => get(url, { agent, headers: { baggage: 'tenant=a' } }, (answer) => resolve(text(answer))));
+  const defaults: { adapter?: (config: object) => Promise<string> } = {};
+  const create = () => ({ defaults: {}, getUri: () => 'http://pricing/', request });
+  routeAxios({ defaults, create } as unknown as AxiosLike, routes);
+  const url = await listen((_request, response) => void defaults.adapter!({}).then((body) => response.end(body)));
+  expect([await textOf(url, IN_LANE), await textOf(url)]).toEqual(['tenant=a,corral-lane=pr-1', 'tenant=a']);
 });
 
 it.each(['fetch', 'axios'])(

@@ -1,8 +1,18 @@
 /** Lets every HTTP server of the process serve a request in the lane that it names, so that the calls of its handler stay in that lane. */
-import { BAGGAGE, beginVisit, laneInBaggage, type LaneVisit, runInVisit } from '@corral/registry/internal';
+import {
+  BAGGAGE,
+  beginVisit,
+  currentVisit,
+  laneInBaggage,
+  type LaneVisit,
+  outsideLanes,
+  runInVisit,
+} from '@corral/registry/internal';
+import { AsyncResource } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
 import type { EventEmitter } from 'node:events';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { Socket } from 'node:net';
 
 interface RequestStart {
   readonly request: IncomingMessage;
@@ -16,8 +26,24 @@ let isSubscribed = false;
 
 /** The function is idempotent. A server is changed only by its first request in a lane. */
 export function serveRequestsInLanes(): void {
-  if (!isSubscribed) subscribe('http.server.request.start', (message) => noteRequest(message as RequestStart));
+  if (isSubscribed) return;
   isSubscribed = true;
+  subscribe('http.server.request.start', (message) => noteRequest(message as RequestStart));
+  keepConnectionsOutOfLanes();
+}
+
+/**
+ * A driver may open a connection for a request in a lane, and then run the callbacks of all requests from it, which would send ordinary
+ * calls to the preview. Node.js 20 does not announce the sockets that a driver creates itself, so the method is wrapped.
+ */
+function keepConnectionsOutOfLanes(): void {
+  // The whole context is left, because OpenTelemetry's has the lane too.
+  const atStart = outsideLanes(() => new AsyncResource('corral.connection'));
+  const connect = Reflect.get(Socket.prototype, 'connect') as (...args: unknown[]) => Socket;
+  Socket.prototype.connect = function (this: Socket, ...args: unknown[]): Socket {
+    if (currentVisit() !== undefined) this.emit = atStart.bind(this.emit.bind(this));
+    return connect.apply(this, args);
+  };
 }
 
 function noteRequest({ request, response, server }: RequestStart): void {
