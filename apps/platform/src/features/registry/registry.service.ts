@@ -1,4 +1,4 @@
-import { type ServiceList, unlessMissing } from '@corral/api';
+import { ProblemError, type ServiceList, unlessMissing } from '@corral/api';
 import {
   countsOf,
   Journal,
@@ -73,7 +73,16 @@ export class RegistryService extends ApiService<RegistryOperations> {
         };
       },
       removeLane: (request, served) => {
-        const check = (service: string): void => authorize(served.call.caller, 'writer', theService({ service }));
+        const { caller } = served.call;
+        const check = (service: string): void => {
+          // The usual refusal would name a service that the list of lanes hides from this caller.
+          if (readable(caller, [{ service }], theService).length === 0)
+            throw new ProblemError(
+              'forbidden',
+              `the token "${caller.name}" needs the role writer on the lanes of every service in lane ${request.lane}`,
+            );
+          authorize(caller, 'writer', theService({ service }));
+        };
         return registryOperations({ client: ensemble.client, journal }, registry, check).removeLane(request, served);
       },
       registerStatic: async (spec, served) => {
