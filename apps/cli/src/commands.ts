@@ -25,7 +25,11 @@ const EVERYDAY: readonly Row[] = [
 ];
 
 const WORK: readonly Row[] = [
-  ['lane', 'list, open and end previews of services', async () => (await import('./commands/lane/lane.js')).lane],
+  [
+    'lane',
+    'list, begin, open and end previews of services',
+    async () => (await import('./commands/lane/lane.js')).lane,
+  ],
   [
     'failover',
     'run, inspect and switch failover groups',

@@ -39,6 +39,22 @@ export function placeInLane<Spec extends { readonly service: string; readonly id
 
 export const claimIdOf = (instanceId: string): string => instanceId + CLAIM_SUFFIX;
 
+/** Returns the static instance that stands for the claim of an instance. A claim may precede its process, and then has no address. */
+export function claimOf({
+  address = 'unknown',
+  id,
+  service,
+}: ClaimedInstance): Required<ClaimedInstance> & { status: 'DOWN' } {
+  return { address, id: claimIdOf(id), service, status: 'DOWN' };
+}
+
+/** An instance with the names that `placeInLane` has given it. */
+export interface ClaimedInstance {
+  readonly service: string;
+  readonly id: string;
+  readonly address?: string;
+}
+
 /** What the id of an entry in a hidden service says. */
 export interface LaneEntry {
   readonly lane: string;

@@ -45,6 +45,7 @@ import { ProcessHealth } from './lifecycle/process-health.js';
 import { SettledStart } from './lifecycle/settled-start.js';
 import { SlowStart } from './lifecycle/slow-start.js';
 import { NameCollisions } from './names/name-collisions.js';
+import { laneClaimProviders } from './registration/early-lane-claim.js';
 import { ServiceRegistrar } from './registration/service-registrar.js';
 import { ShardWorkers } from './sharding/shard-workers.js';
 import { FactoryAdapters, SourceAdapters } from './sources/source-adapters.js';
@@ -63,6 +64,7 @@ import { WorkSources } from './sources/work-sources.js';
   providers: [
     ...providers,
     ...connectionProviders,
+    ...laneClaimProviders,
     ConfigExplorer,
     CorralHealthIndicator,
     CorralReadinessIndicator,

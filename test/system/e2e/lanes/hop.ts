@@ -22,6 +22,10 @@ class Hop {
     @Inject('grpc') private readonly grpcClient: ClientGrpc,
   ) {}
 
+  onModuleInit(): void {
+    if (LABEL!.endsWith('@broken')) throw new Error('no database');
+  }
+
   @Get('trace/:transport')
   overHttp(@Param('transport') transport: string): Promise<string> {
     return this.#trace(transport).catch((error: unknown) => {

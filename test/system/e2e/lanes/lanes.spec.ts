@@ -144,6 +144,15 @@ it('fails the calls of a crashed preview until its lane is removed, and falls ba
   expect(await members()).toEqual([]);
 });
 
+it('fails the calls of a preview that does not start', async () => {
+  const names = { CORRAL_LANE: 'broken', SERVICE: 'tax', LABEL: 'tax@broken', PROTO: join(home, 'hops.proto') };
+  const ports = { TCP_PORT: String(await freePort()), GRPC_PORT: String(await freePort()) };
+  await node([join(PROGRAMS, 'hop.js')], { ...names, ...ports }).ended();
+  expect((await corral('lane add unborn pricing')).output).toBe('added lane unborn to pricing\n');
+  expect(await members()).toEqual(['broken tax missing', 'unborn pricing missing']);
+  for (const lane of ['broken', 'unborn']) await untilTrace(lane, 'has crashed');
+});
+
 it('runs any program in a lane, and serves that lane to a browser', async () => {
   const startEcho = async (LABEL: string, CORRAL_LANE?: string): Promise<TestProcess> => {
     const PORT = String(await freePort());

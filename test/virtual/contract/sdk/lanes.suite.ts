@@ -61,6 +61,17 @@ describe.each(['urls', 'session'] as const)('a lane with %s', (way) => {
 });
 
 describe('a lane', () => {
+  it('keeps failing after a shutdown that an uncaught exception has caused', async () => {
+    await serve('urls', '10.0.0.1');
+    const preview = await serve('urls', '10.0.1.1', 'pr-1');
+    const { call } = callerOf((await start('urls', 'cart')).corral);
+    for (const listener of process.listeners('uncaughtExceptionMonitor'))
+      listener(new Error('bug'), 'uncaughtException');
+    await two.stage.wait(preview.corral.close());
+    await two.stage.sleep(1000);
+    expect(await call('pr-1')).toContain('has crashed');
+  });
+
   it('ejects no ordinary instance with its failures, as an ordinary caller would', async () => {
     await serve('urls', '10.0.0.1');
     await serve('urls', '10.0.0.2');
@@ -110,7 +121,9 @@ describe('a lane', () => {
     expect((await pipeline.send('POST', `/v1/registry/services/${SERVICE}/instances`, instance)).status).toBe(403);
     expect((await stranger.send('POST', `${HIDDEN}/instances`, instance)).status).toBe(403);
     expect((await stranger.get('/v1/registry/lanes')).body).toEqual({ members: [] });
-    expect((await stranger.send('DELETE', '/v1/registry/lanes/pr-1')).status).toBe(403);
+    const refused = await stranger.send('DELETE', '/v1/registry/lanes/pr-1');
+    expect(refused.status).toBe(403);
+    expect(JSON.stringify(refused.body)).not.toContain(SERVICE);
     expect((await pipeline.send('DELETE', '/v1/registry/lanes/pr-1')).body).toEqual({ services: [SERVICE] });
     expect((await pipeline.get('/v1/registry/lanes')).body).toEqual({ members: [] });
   });

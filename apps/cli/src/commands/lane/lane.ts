@@ -1,5 +1,5 @@
 import type { Command } from '@commander-js/extra-typings';
-import { isLaneName, LANE_RULE } from '@corral/primitives';
+import { claimOf, isLaneName, LANE_RULE, placeInLane } from '@corral/primitives';
 import type { LaneMember } from '@corral/registry';
 import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { UsageError } from '../../command.js';
@@ -9,9 +9,11 @@ import { tableOf } from '../../print-lines.js';
 import { withRegistry } from '../service/with-registry.js';
 
 const LANE = 'the name of the lane, such as pr-42';
+/** The claim of `add` has this name until a process takes its place. */
+const EXPECTED_PROCESS = 'preview';
 const PORT_MAX = 65_535;
 
-/** `corral lane list|remove|proxy` */
+/** `corral lane list|add|remove|proxy` */
 export const lane: DefineCommand = (group) => {
   viaPlatform(group.command('list', { isDefault: true }))
     .summary('list the processes of all lanes (the default)')
@@ -22,6 +24,7 @@ export const lane: DefineCommand = (group) => {
       const { members } = await withRegistry(options, (registry) => registry.lanes());
       return show(options, members, () => linesOf(members));
     });
+  defineAdd(group);
   viaPlatform(group.command('remove'))
     .summary('end a lane')
     .description('End a lane, so that its requests go to the ordinary instances. Its processes and its profile stay.')
@@ -37,6 +40,25 @@ export const lane: DefineCommand = (group) => {
     });
   defineProxy(group);
 };
+
+function defineAdd(group: Command): void {
+  viaPlatform(group.command('add'))
+    .summary('announce the previews of a lane')
+    .description('Announce the previews of a lane, so that its calls to these services fail until one serves.')
+    .argument('<lane>', LANE)
+    .argument('<services...>', 'the services that have changed')
+    .addHelpText('after', notes({ examples: ['corral lane add pr-42 pricing'] }))
+    .action(async (name, services, options) => {
+      if (!isLaneName(name)) throw new UsageError(`the lane ${LANE_RULE}`);
+      await withRegistry(options, async (registry) => {
+        for (const service of services) {
+          const instance = placeInLane({ service, id: EXPECTED_PROCESS }, name);
+          await registry.registerStatic(claimOf(instance));
+        }
+      });
+      console.log(`added lane ${name} to ${services.join(', ')}`);
+    });
+}
 
 function defineProxy(group: Command): void {
   viaPlatform(group.command('proxy'))

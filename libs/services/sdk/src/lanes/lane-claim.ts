@@ -1,19 +1,12 @@
 import { type RegistryApi, unlessMissing } from '@corral/api';
 import type { Timers } from '@corral/client';
-import { claimIdOf, type Logger, messageOf, parseLaneId } from '@corral/primitives';
+import { type ClaimedInstance, claimIdOf, claimOf, type Logger, messageOf, parseLaneId } from '@corral/primitives';
 import { abandonedClaims } from '@corral/registry/internal';
 import { keepTrying } from '@corral/timing';
 
 /** A shutdown must not wait long for a Corral that is unreachable. */
 const CALL = { timeoutMs: 3000 };
 const RETRY_MS = 1000;
-
-/** An instance with the names that `placeInLane` has given it. */
-export interface LaneInstance {
-  readonly service: string;
-  readonly id: string;
-  readonly address: string;
-}
 
 export interface ClaimDependencies {
   readonly registry: Pick<RegistryApi, 'deregisterStatic' | 'instances' | 'registerStatic'>;
@@ -23,14 +16,14 @@ export interface ClaimDependencies {
 
 /** Records that a process serves a service in its lane. The record outlives a crash, so that the lane's calls then fail. */
 export class LaneClaim {
-  readonly #instance: LaneInstance;
+  readonly #instance: ClaimedInstance;
   readonly #dependencies: ClaimDependencies;
   readonly #ended = new AbortController();
   /** Requests go one after the other, because a late claim would undo the release. */
   #requests: Promise<unknown> = Promise.resolve();
 
-  constructor({ address, id, service }: LaneInstance, dependencies: ClaimDependencies) {
-    this.#instance = { address, id, service };
+  constructor(instance: ClaimedInstance, dependencies: ClaimDependencies) {
+    this.#instance = instance;
     this.#dependencies = dependencies;
   }
 
@@ -73,8 +66,7 @@ export class LaneClaim {
   }
 
   async #store(): Promise<void> {
-    const claim = { ...this.#instance, id: claimIdOf(this.#instance.id), status: 'DOWN' as const };
-    await this.#dependencies.registry.registerStatic(claim, CALL);
+    await this.#dependencies.registry.registerStatic(claimOf(this.#instance), CALL);
   }
 
   async #remove(id: string): Promise<void> {

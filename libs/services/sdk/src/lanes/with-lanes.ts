@@ -4,6 +4,7 @@ import { LanePool, setProcessLane } from '@corral/registry/internal';
 import { unlessAborted } from '@corral/timing';
 import { randomUUID } from 'node:crypto';
 import { ownLane } from '../connection/guest.js';
+import { isEndingInFailure, watchForCrashes } from '../lifecycle/crashes.js';
 import type { Discovery, Ports } from '../ports/ports.js';
 import { supervisorLink } from '../restarts/supervisor-link.js';
 import { serveRequestsInLanes } from './incoming-lanes.js';
@@ -48,9 +49,15 @@ async function registerInLane(
     timers: connection.clock.background,
     log,
   });
+  const registeredAtMs = performance.now();
+  watchForCrashes();
+  let hasFailed = false;
+  // The signal aborts when the shutdown begins, and the drain may take long after that.
+  const noteFailure = (): void => void (hasFailed ||= isEndingInFailure(registeredAtMs));
+  call.signal?.addEventListener('abort', noteFailure, { once: true });
   const leave = registration.leave.bind(registration);
   registration.leave = async () => {
-    const hasFailed = Number(process.exitCode) > 0;
+    noteFailure();
     // A supervisor may only be restarting the program, so it releases the claim itself.
     const isSupervised = supervisorLink() !== undefined;
     await Promise.all([hasFailed || isSupervised ? claim.abandon() : claim.release(), leave()]);

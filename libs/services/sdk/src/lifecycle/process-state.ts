@@ -19,16 +19,11 @@ import { countCalls } from '../config/call-counting.js';
 import { type CountingOptions, countRequests } from '../config/request-counting.js';
 import type { Subscription } from '../ports/ports.js';
 import type { Registrar } from '../registration/registrar.js';
+import { isEndingInFailure, watchForCrashes } from './crashes.js';
 import { InProgress } from './in-progress.js';
 
-/** A shutdown that begins so soon after an uncaught exception counts as caused by it. */
-const CRASH_MS = 10_000;
 /** An application may never call `listen()`, as behind a serverless adapter. Its start counts as complete when it has run for this long. */
 const LISTEN_MS_MAX = 30_000;
-
-/** One listener serves all applications of the process, so that none has to be removed after a failed start. */
-let lastUncaughtAtMs = -Infinity;
-const noteUncaught = (): void => void (lastUncaughtAtMs = performance.now());
 
 type Reported = Pick<Subscription, 'countRequest' | 'setHealthy' | 'yieldsJobs'>;
 
@@ -145,9 +140,7 @@ export class ProcessState implements ProcessCondition {
     this.#subscriptions.set(subscription, counting);
     for (const server of this.#httpServers) countRequests(server, subscription, counting);
     subscription.setHealthy(this.#state === 'running');
-    if (!process.listeners('uncaughtExceptionMonitor').includes(noteUncaught)) {
-      process.on('uncaughtExceptionMonitor', noteUncaught);
-    }
+    watchForCrashes();
   }
 
   /** Counts the requests of the server, and watches whether it listens, because a release can name a port that is taken. */
@@ -209,8 +202,7 @@ export class ProcessState implements ProcessCondition {
     this.#stopCountingCalls?.();
     this.#wasFailing = this.isFailing;
     this.#isStopping = true;
-    const hasCrashed = lastUncaughtAtMs > Math.max(this.#createdAtMs, performance.now() - CRASH_MS);
-    this.#become(this.#state === 'running' && !hasCrashed && !Number(process.exitCode) ? 'stopping' : 'failed');
+    this.#become(this.#state === 'running' && !isEndingInFailure(this.#createdAtMs) ? 'stopping' : 'failed');
   }
 
   #completeStart(): void {

@@ -105,7 +105,7 @@ export class Supervisor {
     const [lane, service] = [ownLane(), this.#status?.service];
     if (lane === undefined || service === undefined) return;
     const { api, connection, identity } = this.#own;
-    const instance = placeInLane({ service: ordinaryServiceOf(service), id: identity.name, address: '' }, lane);
+    const instance = placeInLane({ service: ordinaryServiceOf(service), id: identity.name }, lane);
     await new LaneClaim(instance, { registry: api.registry, timers: connection.clock, log }).release();
   }
 
