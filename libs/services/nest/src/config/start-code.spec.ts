@@ -80,8 +80,10 @@ it.each([false, true])('a value that a handler reads at the start stays live (in
 });
 
 it('keeps what a constructor, a factory or a hook reads, but not what their timers, callbacks and loops read', async () => {
-  const kept = ['constructor', 'factory', 'hook', 'main'].map((name) => `by_${name}`);
-  const live = ['timer', 'tick', 'constructorLoop', 'hookLoop'].map((name) => `by_${name}`);
+  const kept = ['constructor', 'factory', 'hook', 'main', 'constructorTask', 'hookTask', 'joinedTask'].map(
+    (name) => `by_${name}`,
+  );
+  const live = ['timer', 'tick', 'constructorLoop', 'hookLoop', 'olderTimer', 'poll'].map((name) => `by_${name}`);
   const valuesOf = (paths: string[], value: number) => Object.fromEntries(paths.map((path) => [path, value]));
   const read = new Set<string>();
   const readLater = async (config: LiveConfigService, path: string): Promise<void> => {
@@ -92,14 +94,52 @@ it('keeps what a constructor, a factory or a hook reads, but not what their time
   const untilRead = async (...paths: string[]): Promise<void> => {
     while (!paths.every((path) => read.has(path))) await delay(5);
   };
+  let isOver = false;
+  const loop = async (config: LiveConfigService, path: string): Promise<void> => {
+    while (!isOver) await readLater(config, path);
+  };
+  let onTick = (): unknown => undefined;
+  const olderTimer = setInterval(() => onTick(), 5);
   class Worker {
     constructor(@Inject(LiveConfigService) private readonly config: LiveConfigService) {
       config.get('by_constructor');
-      void readLater(config, 'by_constructorLoop');
+      void loop(config, 'by_constructorLoop');
+      onTick = () => readLater(config, 'by_olderTimer');
     }
 
     onModuleInit(): void {
-      void readLater(this.config, 'by_hookLoop');
+      void loop(this.config, 'by_hookLoop');
+    }
+  }
+  class Poller {
+    constructor(@Inject(LiveConfigService) private readonly config: LiveConfigService) {}
+
+    onModuleInit(): void {
+      void readLater(this.config, 'by_poll').then(() => isOver || setTimeout(() => this.onModuleInit(), 5));
+    }
+  }
+  class Vault {
+    readonly #ready: Promise<unknown>;
+    #open = (): void => undefined;
+
+    constructor(@Inject(LiveConfigService) config: LiveConfigService) {
+      // A client leaves promises behind that never settle.
+      void new Promise(() => {});
+      this.#ready = new Promise<void>((open) => (this.#open = open)).then(() => config.get('by_joinedTask'));
+    }
+
+    async onModuleInit(): Promise<void> {
+      this.#open();
+      await this.#ready;
+    }
+  }
+  class Client {
+    constructor(@Inject(LiveConfigService) private readonly config: LiveConfigService) {
+      void readLater(config, 'by_constructorTask');
+    }
+
+    onModuleInit(): void {
+      void readLater(this.config, 'by_hookTask');
     }
   }
   class Database {
@@ -108,7 +148,7 @@ it('keeps what a constructor, a factory or a hook reads, but not what their time
     async onModuleInit(): Promise<void> {
       setTimeout(() => void readLater(this.config, 'by_timer'));
       process.nextTick(() => void readLater(this.config, 'by_tick'));
-      await untilRead(...live);
+      await untilRead(...live, 'by_constructorTask', 'by_hookTask');
       await readLater(this.config, 'by_hook');
     }
   }
@@ -118,7 +158,7 @@ it('keeps what a constructor, a factory or a hook reads, but not what their time
   await corral.publish('shop/mailer', valuesOf([...kept, ...live], 1));
   const imports = [
     corral.module({ config: { namespace: 'shop', application: 'mailer' } }),
-    { module: class Workers {}, providers: [Worker] },
+    { module: class Workers {}, providers: [Worker, Poller, Vault, Client] },
   ];
   const providers = [Database, { provide: 'pool', inject: [LiveConfigService], useFactory }];
   const app = await NestFactory.create({ module: class Root {}, imports, providers }, new FastifyAdapter(), {
@@ -133,6 +173,8 @@ it('keeps what a constructor, a factory or a hook reads, but not what their time
     const seen = Object.fromEntries([...kept, ...live].map((path) => [path, config.get(path)]));
     expect(seen).toEqual({ ...valuesOf(kept, 1), ...valuesOf(live, 2) });
   } finally {
+    isOver = true;
+    clearInterval(olderTimer);
     await app.close();
     await corral.close();
   }

@@ -6,10 +6,17 @@ const READS_MAX = 10_000;
 
 type Read = (snapshot: ConfigSnapshot) => unknown;
 
+/** A task that has ended cannot read its values anew, so it has kept them. One that outlasts the start is taken for a worker's loop. */
+interface Task {
+  readonly isRunning: boolean;
+}
+
 /** What a framework knows about the start of its application. */
 interface StartObserver {
   /** Whether the running code reads its values anew each time, as a timer or the handler of a message does. */
   readonly isBackgroundCode?: () => boolean;
+  /** Returns the task of the running code, if the start has begun that task and does not wait for it. */
+  readonly unawaitedTask?: () => Task | undefined;
   readonly onEnd?: (() => void) | undefined;
 }
 
@@ -21,6 +28,7 @@ export const covers = (outer: string, path: string): boolean => outer === '' || 
  */
 export class StartReads {
   readonly #reads = new Map<string, Read>();
+  readonly #readsOfTasks = new Map<Task, Map<string, Read>>();
   /** The application handles changes of these paths, and of all paths below them, so they need no restart. */
   readonly #followed: Set<string>;
   #isUnnoted = false;
@@ -40,7 +48,11 @@ export class StartReads {
 
   /** `read` returns what the reader of the path would have got from a snapshot. */
   note(path: string, read: Read): void {
-    if (this.isStarting && this.#reads.size < READS_MAX) this.#reads.set(path, read);
+    if (!this.isStarting) return;
+    const task = this.observer.unawaitedTask?.();
+    const reads = task === undefined ? this.#reads : (this.#readsOfTasks.get(task) ?? new Map<string, Read>());
+    if (task !== undefined) this.#readsOfTasks.set(task, reads);
+    if (reads.size < READS_MAX) reads.set(path, read);
   }
 
   /** Runs a synchronous read whose value nobody keeps. */
@@ -63,6 +75,9 @@ export class StartReads {
 
   end(): void {
     this.#isOver = true;
+    for (const [task, reads] of this.#readsOfTasks)
+      if (!task.isRunning) for (const [path, read] of reads) this.#reads.set(path, read);
+    this.#readsOfTasks.clear();
     this.observer.onEnd?.();
   }
 
