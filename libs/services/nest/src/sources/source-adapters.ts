@@ -36,7 +36,7 @@ export class SourceAdapters implements OnModuleInit {
   ) {
     if (hasHiddenTransport(modules))
       throw unsupportedVersion('@nestjs/core', 'NestJS tells of its transports only from 11.1.4 on');
-    gateways(modules, config, sources, activity.attachMessages(false));
+    gateways(modules, config, sources, activity, health);
   }
 
   /** NestJS calls the hooks of this module before all others of their kind. */
@@ -47,6 +47,6 @@ export class SourceAdapters implements OnModuleInit {
     bullMqProcessors(modules, sources);
     golevelupRabbitMq(modules, sources);
     ssutSqs(modules, sources);
-    graphqlSubscriptions(modules, sources, { inProgress: activity.attachMessages(false), outcomes: health });
+    graphqlSubscriptions(modules, sources, activity, health);
   }
 }

@@ -30,6 +30,7 @@ export class ServerActivity {
   readonly #checkedPaths = new Set<string | undefined>();
   readonly #connections: HttpConnections;
   #hasUncountedConnections = false;
+  #countsSocketMessages = false;
   #lastCallAtMs = -Infinity;
   /** A moving average of the pauses between calls, or 0 while no two calls have come close together. */
   #pauseMs = 0;
@@ -72,8 +73,14 @@ export class ServerActivity {
     return this.#awaited;
   }
 
+  /** Notes that the messages on the WebSockets are counted. Only the shutdown itself ends those sockets, so it does not wait for them. */
+  countSocketMessages(): void {
+    this.#countsSocketMessages = true;
+  }
+
   read(): InstanceActivity {
-    const { plain, upgraded } = this.#connections;
+    const { plain } = this.#connections;
+    const upgraded = this.#isShuttingDown && this.#countsSocketMessages ? [] : this.#connections.upgraded;
     const others = this.#requests.filter(({ kind, onEnd }) => kind !== 'check' && onEnd === undefined);
     const startedCalls = this.#awaited.begunCount + this.#begunRequestCount;
     return {

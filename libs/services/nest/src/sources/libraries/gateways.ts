@@ -2,9 +2,10 @@
  * The messages of `@WebSocketGateway`. The adapter of the sockets decides whether a message is taken. NestJS hides a handler's error from
  * it, so the outcomes are counted at the gateway's own methods.
  */
-import type { InProgress } from '@corral/sdk/internal';
+import { InProgress, type ServerActivity } from '@corral/sdk/internal';
 import { type ApplicationConfig, MetadataScanner, type ModulesContainer } from '@nestjs/core';
 import { defer, finalize, isObservable } from 'rxjs';
+import { countWork, type WorkCounters } from '../count-work.js';
 import { requireMembers } from '../library-members.js';
 import type { WorkSources } from '../work-sources.js';
 
@@ -23,12 +24,17 @@ export function gateways(
   modules: ModulesContainer,
   config: ApplicationConfig,
   sources: WorkSources,
-  inProgress: InProgress,
+  activity: ServerActivity,
+  outcomes: WorkCounters['outcomes'],
 ): void {
   const found = [...modules.values()]
     .flatMap(({ providers }) => [...providers.values()])
     .filter(({ metatype }) => typeof metatype === 'function' && Reflect.hasMetadata('websockets:is_gateway', metatype));
   if (found.length === 0) return;
+  activity.countSocketMessages();
+  const inProgress = activity.attachMessages(false);
+  // A message is in progress from its first guard on, so its method only adds the outcome.
+  const counters = { inProgress: new InProgress(), outcomes };
   let isStopped = false;
   const take = (client: Client, pattern: unknown, callback: Method): Method =>
     sources.afterOpen((...args: unknown[]) => {
@@ -41,7 +47,7 @@ export function gateways(
   const isNew = (object: object): boolean => !adapted.has(object) && Boolean(adapted.add(object));
   const getIoAdapter = config.getIoAdapter.bind(config);
   config.getIoAdapter = () => {
-    for (const { instance } of found) if (isNew(instance as object)) countMethods(instance as object, sources);
+    for (const { instance } of found) if (isNew(instance as object)) countMethods(instance as object, counters);
     const given = getIoAdapter();
     if (given == null || !isNew(given)) return given;
     const adapter = requireMembers<SocketAdapter>('@nestjs/websockets', given, ['bindMessageHandlers']);
@@ -63,7 +69,7 @@ async function untilAnswered(inProgress: InProgress, callback: () => unknown): P
 }
 
 /** NestJS takes the methods from the prototype, so the gateway gets one of its own, and its class stays as it is. */
-function countMethods(gateway: object, sources: WorkSources): void {
+function countMethods(gateway: object, counters: WorkCounters): void {
   const prototype = Object.getPrototypeOf(gateway) as Record<string, Method>;
   const counting = Object.create(prototype) as Record<string, Method>;
   for (const key of new MetadataScanner().getAllMethodNames(prototype)) {
@@ -71,7 +77,8 @@ function countMethods(gateway: object, sources: WorkSources): void {
     if (!Reflect.hasMetadata('websockets:message_mapping', method)) continue;
     const name = `message ${String(Reflect.getMetadata('message', method))}`;
     const value = new Proxy(method, {
-      apply: (target, self, args): unknown => sources.handle(name, (): unknown => Reflect.apply(target, self, args)),
+      apply: (target, self, args): unknown =>
+        countWork(counters, name, (): unknown => Reflect.apply(target, self, args)),
     });
     for (const each of Reflect.getMetadataKeys(method))
       Reflect.defineMetadata(each, Reflect.getMetadata(each, method), value);

@@ -4,7 +4,7 @@
  * then closes the sockets.
  */
 import { outcomeOfStatus, statusOfError } from '@corral/live-config/internal';
-import { InProgress } from '@corral/sdk/internal';
+import { InProgress, type ServerActivity } from '@corral/sdk/internal';
 import type { ModulesContainer } from '@nestjs/core';
 import type { WorkCounters } from '../count-work.js';
 import { hasMembers, requireMembers } from '../library-members.js';
@@ -30,7 +30,13 @@ interface Driver {
   start(options: { subscriptions?: { 'graphql-ws'?: boolean | Callbacks } }): Promise<unknown>;
 }
 
-export function graphqlSubscriptions(modules: ModulesContainer, sources: WorkSources, counters: WorkCounters): void {
+export function graphqlSubscriptions(
+  modules: ModulesContainer,
+  sources: WorkSources,
+  activity: ServerActivity,
+  outcomes: WorkCounters['outcomes'],
+): void {
+  const counters = { inProgress: activity.attachMessages(false), outcomes };
   for (const module of modules.values()) {
     if (!module.hasProvider('GqlModuleOptions')) continue;
     const { graphQlAdapter } = requireMembers<{ graphQlAdapter: unknown }>('@nestjs/graphql', module.instance, [
@@ -42,11 +48,12 @@ export function graphqlSubscriptions(modules: ModulesContainer, sources: WorkSou
     const start = driver.start.bind(driver);
     driver.start = (options) => {
       const own = options.subscriptions?.['graphql-ws'];
-      if (own)
-        options.subscriptions = {
-          ...options.subscriptions,
-          'graphql-ws': adopt(own === true ? {} : own, sources, counters),
-        };
+      if (!own) return start(options);
+      activity.countSocketMessages();
+      options.subscriptions = {
+        ...options.subscriptions,
+        'graphql-ws': adopt(own === true ? {} : own, sources, counters),
+      };
       return start(options);
     };
   }
