@@ -134,11 +134,7 @@ async function untilStoresMore(consumer: TestProcess): Promise<void> {
 }
 
 /** Ends the load. Every handler that has begun must have ended with an open database, and a backlog must have lost nothing. */
-async function expectNoLoss(
-  { broker, hasBacklog }: Source,
-  producer: TestProcess,
-  ...consumers: TestProcess[]
-): Promise<void> {
+async function expectNoLoss({ hasBacklog }: Source, producer: TestProcess, ...consumers: TestProcess[]): Promise<void> {
   producer.signal('SIGUSR2');
   await producer.untilOutput(/^all are sent$/m);
   const missing = async (): Promise<string[]> => {
@@ -147,10 +143,8 @@ async function expectNoLoss(
     return expected.filter((id) => !stored.has(id));
   };
   await until('every message is stored', missing, ({ length }) => length === 0);
-  // An open WebSocket counts as a call, so the drain of its instance ends with this warning.
-  const isExpected = (line: string): boolean => broker === undefined && line.includes('the instance is busy');
   const complaints = printed(/^(lost.*|.*(?:WARN|ERROR) \[Corral.*)/gm, ...consumers);
-  expect(complaints.filter((line) => !isExpected(line))).toEqual([]);
+  expect(complaints).toEqual([]);
 }
 
 /** Starts a replica whose hook fails, and a guest, while messages wait. Neither may take one. */
@@ -184,7 +178,7 @@ async function untilCounted(service: string): Promise<void> {
 
 /** Evacuates the host of a consumer, and undoes that. Returns the replica that has taken over meanwhile, which has stopped again. */
 async function evacuate(consumer: TestProcess): Promise<TestProcess> {
-  await expect(corral('evacuate one')).rejects.toThrow(/mailer-consumers.*0 healthy instances would be left/);
+  await expect(corral('evacuate one')).rejects.toThrow(/mailer@consumers.*0 healthy instances would be left/);
   const other = await start('consumer', { CORRAL_HOST_NAME: 'two' });
   await other.untilOutput(/registered service/);
   await corral('evacuate one');
@@ -208,7 +202,7 @@ async function contract(source: Source): Promise<void> {
   await untilStoresMore(old);
   // A job that the failed start had held would be stalled, and follow much later ones.
   if (hasBacklog === true && kind !== 'Kafka') expect(printed(/^began (\d+)/gm, old).slice(0, 30)).toContain('1');
-  await untilCounted(broker === undefined ? 'mailer' : 'mailer-consumers');
+  await untilCounted(broker === undefined ? 'mailer' : 'mailer@consumers');
   const others = isShared === true ? [await evacuate(old)] : [];
 
   await old.stop();

@@ -28,6 +28,9 @@ describe('what a token may do', () => {
       true,
     ],
     ['and by nothing else', with_({ role: 'writer', services: 'shop-' }), 'writer', service('my-shop-a'), false],
+    ['a service has its consumers', with_({ role: 'writer', services: 'a' }), 'writer', service('a@consumers'), true],
+    ['but not those of another', with_({ role: 'writer', services: 'a' }), 'writer', service('ab@consumers'), false],
+    ['nor they the service', with_({ role: 'writer', services: 'a@consumers' }), 'writer', service('a'), false],
     ['a star is all', with_({ role: 'reader', services: '*' }), 'reader', service('anything'), true],
     [
       'the best of several grants counts',

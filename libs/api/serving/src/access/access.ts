@@ -1,5 +1,6 @@
 import type { Subject } from '@corral/api/internal';
 import type { Login } from '@corral/live-config/internal';
+import { owningServiceOf } from '@corral/primitives';
 
 /** This file defines the roles, the grants that scope them, and the functions that decide whether a caller is authorized. */
 
@@ -127,9 +128,9 @@ function covers(
     case 'neighbour':
       return namespace === '*' || namespace?.split('/')[0] === subject.namespace;
     case 'service':
-      return coversName(services, subject.service);
+      return coversService(services, subject.service);
     case 'lanes':
-      return coversName(services, subject.service) || coversName(lanes, subject.service);
+      return coversService(services, subject.service) || coversService(lanes, subject.service);
     case 'lock':
       return coversName(locks, subject.lock);
     case 'failover-group':
@@ -139,6 +140,11 @@ function covers(
     case 'anything':
       return true;
   }
+}
+
+/** The processes of a service that only consume belong to it. */
+function coversService(granted: string | undefined, service: string): boolean {
+  return coversName(granted, service) || coversName(granted, owningServiceOf(service));
 }
 
 /** A grant names one service, lock or group. It is a prefix only if it ends in a separator or a star, so `orders` is not `orders-db`. */

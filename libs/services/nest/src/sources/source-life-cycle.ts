@@ -1,4 +1,4 @@
-import { messageOf } from '@corral/primitives';
+import { consumersServiceOf, messageOf } from '@corral/primitives';
 import {
   Connection,
   type CorralOptions,
@@ -8,6 +8,7 @@ import {
   registrarParts,
   ServerActivity,
 } from '@corral/sdk/internal';
+import { keepTrying } from '@corral/timing';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleInit } from '@nestjs/common';
 import { OPTIONS_IN_FORCE } from '../corral-options.js';
 import { ProcessHealth } from '../lifecycle/process-health.js';
@@ -19,11 +20,8 @@ import { WorkSources } from './work-sources.js';
 /** A worker may loop for ever in `onApplicationBootstrap`, so those hooks get less time than `onModuleInit`, where migrations run. */
 const BOOTSTRAP_MS_MAX = 20_000;
 
-/**
- * A consumer often shares its module, and so its name, with replicas that serve calls. Their callers must not be given an instance without
- * a port, and a consumer must not count for their minimum, so consumers are a service of their own.
- */
-const CONSUMERS_SUFFIX = '-consumers';
+/** An operator may add a missing grant, so a refused registration is tried again after this time. */
+const RETRY_MS = 60_000;
 
 /** Ties the sources of work to the process: to hooks that do not end, and to the instance that operators and evacuations drain. */
 @Injectable()
@@ -31,7 +29,7 @@ export class SourceLifeCycle implements OnModuleInit, OnApplicationBootstrap {
   #cancelTimer: (() => void) | undefined;
   /** The registrar of a process that only consumes. */
   #consumer: Registrar | undefined;
-  #isLeaving = false;
+  readonly #leaving = new AbortController();
 
   @Inject(Connection) private readonly connection!: Connection;
   @Inject(Discovery) private readonly discovery!: Discovery;
@@ -58,7 +56,7 @@ export class SourceLifeCycle implements OnModuleInit, OnApplicationBootstrap {
 
   /** Removes the registration of a process that only consumes. */
   async leave(): Promise<void> {
-    this.#isLeaving = true;
+    this.#leaving.abort();
     this.#cancelTimer?.();
     await this.#consumer?.leave();
   }
@@ -77,7 +75,7 @@ export class SourceLifeCycle implements OnModuleInit, OnApplicationBootstrap {
   }
 
   #follow(): void {
-    if (this.#isLeaving) return;
+    if (this.#leaving.signal.aborted) return;
     const { registrar, sources } = this;
     const isOnlyConsumer = registrar.isOnlyConsumer && sources.hasConsumers && mayConsume();
     if (isOnlyConsumer) this.#consumer ??= this.#registerConsumer();
@@ -90,20 +88,22 @@ export class SourceLifeCycle implements OnModuleInit, OnApplicationBootstrap {
   #registerConsumer(): Registrar {
     const { activity, connection, discovery, health } = this;
     const { address, name, version, zone } = this.options.registerService!;
-    const service = name + CONSUMERS_SUFFIX;
+    const service = consumersServiceOf(name);
     const consumer = new Registrar(
       // Nobody calls this instance, so its shutdown waits for no caller.
       { name: service, id: this.registrar.instanceId!, address, version, zone, drainGraceMs: 0 },
       registrarParts({ connection, discovery }, health.identity, activity, health.traffic, log),
     );
     consumer.onChange(() => this.#consumer === consumer && this.#follow());
-    consumer.register({}).catch((error: unknown) => {
-      if (this.#isLeaving) return;
-      log('warn', 'evacuations and the traffic view do not know this consumer', {
-        error: messageOf(error),
-        remedy: `let it register the service ${service}`,
-      });
-    });
+    let hasWarned = false;
+    const onFailure = (error: unknown): void => {
+      if (!hasWarned)
+        log('warn', 'evacuations and the traffic view do not know this consumer', { error: messageOf(error) });
+      hasWarned = true;
+    };
+    const retries = { timers: connection.clock.background, signal: this.#leaving.signal, pauseMs: RETRY_MS, onFailure };
+    // A hybrid application may have begun to listen meanwhile.
+    void keepTrying(retries, async () => this.registrar.isOnlyConsumer && consumer.register({}));
     return consumer;
   }
 }

@@ -269,17 +269,17 @@ it('a process that only consumes is a service of its own, and takes nothing whil
   const root = { module: class Root {}, imports, providers: [outbox] };
   const worker = await NestFactory.createApplicationContext(root, { logger: false });
   const setStatus = (status: 'DRAINING' | 'UP') =>
-    worker.get(CorralApi).registry.changeAvailability({ service: 'mailer-consumers', id: 'one', status });
+    worker.get(CorralApi).registry.changeAvailability({ service: 'mailer@consumers', id: 'one', status });
   while ((await registry.services()).length === 0) await delay(10);
   await corral.settle();
-  expect(await registry.services()).toEqual(['mailer-consumers']);
+  expect(await registry.services()).toEqual(['mailer@consumers']);
   await setStatus('DRAINING');
   while (!steps.includes('handled')) await delay(10);
   await setStatus('UP');
   while (steps.at(-1) !== 'begin') await delay(10);
   expect(steps).toEqual(['hold', 'begin', 'stop', 'idle', 'handled', 'begin']);
   await worker.close();
-  expect(await registry.instances('mailer-consumers')).toEqual([]);
+  expect(await registry.instances('mailer@consumers')).toEqual([]);
 });
 
 it('a worker of BullMQ runs only between the hooks, and its class stays as it was', async () => {
