@@ -21,9 +21,9 @@ let store: ConfigStore;
 let revoked: string[];
 let isClockConfirmed: boolean;
 
-async function startScheduler() {
+async function startScheduler(ring = keys) {
   const own = await stage.client();
-  const scheduler = new Scheduler(stage.store(own, { keys }), {
+  const scheduler = new Scheduler(stage.store(own, { keys: ring }), {
     rightsOf: (caller) =>
       revoked.includes(caller!.name)
         ? Promise.reject(new ForbiddenError('it was revoked'))
@@ -145,6 +145,37 @@ describe('a change for later', () => {
     expect(await values()).toMatchObject({ pool: 5 });
   });
 
+  it('fails with its rollout, and so does the next step of the same key', async () => {
+    await startScheduler();
+    stage.subscribe(await stage.client(), { instanceId: 'a' });
+    await stage.pass(1000);
+    const staged = { rollout: { stages: [{ select: { percent: 100 }, soakMs: 1 }] }, force: true };
+    const { id } = await later(2000, { pool: '10' }, staged);
+    await later(8000, { pool: '50' });
+    await later(9000, { sale: 'true' });
+    await stage.pass(15_000);
+    expect(await problems()).toEqual([]);
+    await stage.run(store.abort(SCOPE, 'it crashes'));
+    await stage.pass(15_000);
+    expect(await values()).toMatchObject({ pool: 5, sale: true });
+    expect((await problems()).sort()).toEqual([
+      'release 2 was withdrawn (aborted: it crashes)',
+      `the earlier change ${id} of the same key has failed its rollout`,
+    ]);
+    expect(await stage.run(store.parts.timed.entries(undefined))).toHaveLength(2);
+  });
+
+  it('outlasts the key with which it was stored', async () => {
+    await later(2 * MINUTE, { sale: 'true' });
+    const fresh = { id: 'two', key: Buffer.alloc(32, 8) };
+    const { scheduler } = await startScheduler(new KeyRing([fresh, keys.primary]));
+    await stage.pass(MINUTE);
+    await stage.run(scheduler.stop());
+    await startScheduler(new KeyRing([fresh]));
+    await stage.pass(MINUTE + 5000);
+    expect(await values()).toMatchObject({ sale: true });
+  });
+
   it('fails if its file is published again', async () => {
     await startScheduler();
     const file = (content: string) => ({ changes: [{ name: 'extra', format: 'yaml', content }], file: 'extra.yaml' });
@@ -231,6 +262,24 @@ describe('a temporary change', () => {
       expect(await problems()).toEqual([]);
     },
   );
+
+  it.each([true, false])('switches a flag back to %s, and keeps the share that it has got meanwhile', async (isOn) => {
+    const step = (flag: object, more = {}) => ({ edits: [{ name: 'flags.search', flag }], ...more });
+    const summary = async () => (await stage.run(store.keys.list(SCOPE))).flags![0]!.summary;
+    await set({}, step({ isNew: true, isOn, share: 10 }));
+    await later(5000, {}, step({ share: 50 }));
+    await set({}, step({ isOn: !isOn }, { forMs: MINUTE }));
+    await stage.pass(40_000);
+    await set({}, step({ isOn: !isOn }, { forMs: MINUTE }));
+    expect((await set({}, step({ isOn: !isOn }))).warnings).toEqual([
+      expect.stringContaining('the present value ends'),
+    ]);
+    await stage.pass(40_000);
+    expect(await summary()).toMatch(isOn ? /^off.*50 %/u : /^on.*50 %/u);
+    await stage.pass(30_000);
+    expect(await summary()).toMatch(isOn ? /^on.*50 %/u : /^off.*50 %/u);
+    expect(await problems()).toEqual([]);
+  });
 
   it('is refused if nothing would end, or if it would move the end of other keys', async () => {
     await expect(set({ level: 'info' }, { forMs: MINUTE })).rejects.toThrow('has these values already');

@@ -5,6 +5,7 @@ import { schedulerElectionPath } from '../records/paths.js';
 import { LATE_MS_MAX, type StoredCaller, type Timing, utcText } from '../records/scheduled-change.js';
 import type { ConfigStore } from '../store/config-store.js';
 import { Publisher, UNANSWERED } from '../store/publishing/publisher.js';
+import { recordRolloutOutcome } from '../store/schedule/rollout-outcome.js';
 import { dismissed } from '../store/schedule/schedule.js';
 import { findConflict } from '../store/schedule/timed-keys.js';
 import { ended, type IndexEntry, type TimedProposal } from '../store/schedule/timed-proposals.js';
@@ -87,7 +88,7 @@ export class Scheduler {
     for (const entry of entries) {
       const isDue = entry.status === 'scheduled' && entry.atMs <= clock.wallClockMs();
       const last = this.#visits.get(entry.name);
-      const pauseMs = isDue ? RETRY_MS : REVIEW_EVERY_MS;
+      const pauseMs = isDue || entry.status === 'released' ? RETRY_MS : REVIEW_EVERY_MS;
       const isResting = last?.wasDue === isDue && clock.nowMs() < last.atMs + pauseMs;
       if (isResting && isDue) return;
       if (isResting) continue;
@@ -106,10 +107,11 @@ export class Scheduler {
 
   /** Takes the next step of one change. Returns what keeps it from being released, if it is due and must be tried again. */
   async #visit(entry: IndexEntry, signal: AbortSignal): Promise<string | undefined> {
-    const { clock, keys, reader, timed } = this.#in;
+    const { clock, timed } = this.#in;
     const proposal = await timed.behind(entry, signal);
     if (proposal === undefined) return void (await timed.dropIfOrphaned(entry, signal));
-    const { approval, timing } = proposal;
+    const { timing } = proposal;
+    if (timing.status === 'released') return void (await recordRolloutOutcome(proposal, this.#in, signal));
     const nowMs = clock.wallClockMs();
     if (timing.status === 'failed') {
       if (nowMs > entry.atMs + FAILURE_REPORTED_MS) await timed.update(proposal, dismissed(proposal), signal);
@@ -122,8 +124,15 @@ export class Scheduler {
       const reason = `it was not released in time after ${utcText(timing.atMs!)}: ${obstacle ?? 'no platform was running'}`;
       return this.#end(proposal, 'failed', reason, signal);
     }
+    return this.#review(proposal, hasTimeCome && timing.status === 'scheduled', signal);
+  }
+
+  /** Compares a waiting change with the releases of its scope, and releases it if it is due. Returns what `#visit` returns. */
+  async #review(proposal: TimedProposal, isDue: boolean, signal: AbortSignal): Promise<string | undefined> {
+    const { keys, reader, timed } = this.#in;
+    const { approval, timing } = proposal;
     const { scope } = approval;
-    const { removal, stable } = (await reader.current(scope, signal)).current;
+    const { removal, rollout, stable } = (await reader.current(scope, signal)).current;
     const current = stable?.release ?? 0;
     if (removal !== undefined && timing.checkedRelease > 0)
       return this.#end(proposal, timing.reverts ? 'replaced' : 'failed', 'the configuration was removed', signal);
@@ -132,15 +141,19 @@ export class Scheduler {
       const isTakenOver = timing.reverts !== undefined && conflict.isComplete;
       return this.#end(proposal, isTakenOver ? 'replaced' : 'failed', conflict.reason, signal);
     }
-    if (hasTimeCome && timing.status === 'scheduled') return this.#release(proposal, current, signal);
+    if (isDue && rollout !== undefined) return `release ${rollout.candidate.release} was being rolled out`;
+    if (isDue) return this.#release(proposal, current, signal);
     if (current > timing.checkedRelease)
       await timed.update(proposal, { ...proposal, timing: { ...timing, checkedRelease: current } }, signal);
+    await timed.reseal(proposal, signal);
     return undefined;
   }
 
   async #release(proposal: TimedProposal, current: number, signal: AbortSignal): Promise<string | undefined> {
     const { approval, timing } = proposal;
     const { id, scope } = approval;
+    for (const earlier of await this.#in.timed.rollingOutIn(scope, signal))
+      if (await recordRolloutOutcome(earlier, this.#in, signal)) return 'an earlier change had failed its rollout';
     try {
       // A temporary change ends although its author has lost the right to make it.
       const rights = timing.reverts === undefined ? await this.#options.rightsOf(timing.caller, scope) : undefined;

@@ -55,6 +55,8 @@ export interface Timing extends Omit<ScheduledChange, 'author' | 'comment' | 'cr
   /** The field is absent if the author was not authenticated. */
   readonly caller?: StoredCaller | undefined;
   readonly needsApproval?: true | undefined;
+  /** Set from the release until the scheduler has seen whether it came into force, because its rollout may still fail. */
+  readonly awaitsRollout?: true | undefined;
   /** The source of a change that comes from a file. */
   readonly file?: string | undefined;
   /** No release up to this one conflicts with the change. It advances, so that the retention cannot take a release before it was read. */

@@ -5,10 +5,11 @@
 import { changesBetween, type Draft, inlineOf } from '../../plan/draft.js';
 import { entryIn } from '../../plan/key-reader.js';
 import { valuesOf } from '../../plan/restore-keys.js';
-import type { DocumentKeyName } from '../../records/types.js';
+import type { DocumentKeyName, ReleaseRequest } from '../../records/types.js';
 import { flagsIn } from '../../values/flags/changes.js';
 import { settingsOf } from '../../values/flags/settings.js';
 import type { FlagStep } from '../../values/flags/types.js';
+import type { KeyEdit } from '../../values/keys/types.js';
 import { documentId } from '../../values/names.js';
 import type { ConfigValue } from '../../values/tree.js';
 import { planContextOf, type ReadContext } from '../planning/stored-scope.js';
@@ -19,6 +20,32 @@ const settingOf = ({ document, name }: DocumentKeyName, setting: 'rules' | 'shar
   document,
   name: `${name} (${setting})`,
 });
+
+/** Returns the name of the key that holds a setting. Any other name stays as it is. */
+export const withoutSetting = (name: string): string => name.replace(/ \((?:rules|share|switch)\)$/u, '');
+
+export const isSwitch = ({ name }: DocumentKeyName): boolean => name.endsWith(' (switch)');
+
+/** Returns whether a request does nothing but switch flags. */
+export const onlySwitches = ({ changes, edits = [], revert }: ReleaseRequest): boolean =>
+  changes.length === 0 &&
+  revert === undefined &&
+  edits.every(({ flag }) => flag !== undefined && (flag.add ?? flag.remove ?? flag.share) === undefined);
+
+/** Returns the steps that put these switches where they are in `before`. */
+export async function stepsBackTo(
+  before: Documents,
+  switches: readonly DocumentKeyName[],
+  context: ReadContext,
+): Promise<KeyEdit[]> {
+  const steps: KeyEdit[] = [];
+  for (const { document, name: setting } of switches) {
+    const name = withoutSetting(setting);
+    const { isOn } = settingsOf((await readFlags(before, document, context)).get(name.slice('flags.'.length)))!;
+    steps.push({ name, profile: entryIn(before, document)!.profile, flag: { isOn } });
+  }
+  return steps;
+}
 
 /** Returns the settings that a step names. */
 export function settingsOfStep(flag: DocumentKeyName, { add, isOn, remove, share }: FlagStep): DocumentKeyName[] {

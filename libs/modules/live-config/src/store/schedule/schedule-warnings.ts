@@ -4,7 +4,7 @@ import type { DocumentKeyName, ReleaseRequest, ReleaseResult } from '../../recor
 import type { Intent, PlannedRelease, Publisher } from '../publishing/publisher.js';
 import type { StoreParts } from '../store-parts.js';
 import { readChangedSettings } from './flag-settings.js';
-import { changedKeysOf, isAmong, readChangeOf, withRequestedKeys } from './timed-keys.js';
+import { changedKeysOf, isAmong, readChangeOf, switchesOf, withRequestedKeys } from './timed-keys.js';
 import type { TimedProposal } from './timed-proposals.js';
 
 type Request = Pick<ReleaseRequest, 'edits'>;
@@ -21,7 +21,7 @@ export async function planBesideSchedule(
   const context = { ...parts, scope, signal };
   const settings = await readChangedSettings(planned.base, planned.draft, context);
   const changed = [...(await changedKeysOf(planned, context)), ...settings];
-  const warnings = warningsAbout(waiting, changed, withRequestedKeys([], { edits }));
+  const warnings = warningsAbout(waiting, changed, requestedBy(edits));
   return { ...planned, warnings: [...planned.warnings, ...warnings] };
 }
 
@@ -35,9 +35,14 @@ export async function publishBesideSchedule(
   if (waiting.length === 0) return result;
   // The release has been made, so a read that fails must not fail the call.
   const changed = await readChangedKeys(result, intent, parts).catch(() => []);
-  const warnings = [...(result.warnings ?? []), ...warningsAbout(waiting, changed, withRequestedKeys([], { edits }))];
+  const warnings = [...(result.warnings ?? []), ...warningsAbout(waiting, changed, requestedBy(edits))];
   return warnings.length === 0 ? result : { ...result, warnings };
 }
+
+const requestedBy = (edits: Request['edits']): DocumentKeyName[] => [
+  ...withRequestedKeys([], { edits }),
+  ...switchesOf(edits),
+];
 
 /** A direct client may lack the right to read the schedule, which must not stop its release. */
 const readWaiting = ({ scope, signal }: Intent, { timed }: StoreParts): Promise<TimedProposal[]> =>

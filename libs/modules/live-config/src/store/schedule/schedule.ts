@@ -6,6 +6,7 @@ import { isWithin } from '../../values/keys/key-names.js';
 import { checkName, checkScope, describeScope, type Scope } from '../../values/names.js';
 import { identitiesOf } from '../policy/identity.js';
 import type { StoreParts } from '../store-parts.js';
+import { withoutSetting } from './flag-settings.js';
 import { nameOf } from './timed-keys.js';
 import { describeTimed, ended, isTimed, type TimedProposal } from './timed-proposals.js';
 import type { TimedPublisher } from './timed-publisher.js';
@@ -99,7 +100,9 @@ export class Schedule {
       throw Object.assign(new ConflictError(timing.checkedRelease), { message });
     }
     const sections = rights?.sectionsIn(scope);
-    const outside = timing.keys.find(({ name }) => sections?.every((section) => !isWithin(name, section)));
+    const outside = timing.keys.find(({ name }) =>
+      sections?.every((section) => !isWithin(withoutSetting(name), section)),
+    );
     if (outside !== undefined)
       throw new ForbiddenError(
         `the token "${rights!.name}" may not cancel a change of ${nameOf(outside)}, which is outside ${sections!.join(' and ')}`,

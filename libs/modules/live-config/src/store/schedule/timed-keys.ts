@@ -62,6 +62,10 @@ const keyOfEdit = ({ document = 'main', name, profile }: KeyEdit): DocumentKeyNa
   name: name.replace(/\[\d+\].*/u, ''),
 });
 
+/** Returns the switches that these edits set. */
+export const switchesOf = (edits: readonly KeyEdit[] = []): DocumentKeyName[] =>
+  edits.flatMap((edit) => settingsOfStep(keyOfEdit(edit), { isOn: edit.flag?.isOn }));
+
 /** Returns the keys that a change for later depends on. Those of a flag's step are its settings, and not the keys that hold them now. */
 export function keysToWaitWith(
   changed: readonly DocumentKeyName[],

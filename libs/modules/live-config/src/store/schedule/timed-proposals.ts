@@ -1,5 +1,5 @@
 /**
- * Stores the proposals that have a time. An index names those that wait or have lately failed, so that one read finds what is due in all
+ * Stores the proposals that have a time. An index names those that wait, roll out or have lately failed, so that one read finds what is due in all
  * namespaces. A proposal and its entry always change in one transaction, which is conditional on the proposal's version. A release that
  * carries these writes therefore happens once, whichever platforms try it.
  */
@@ -9,7 +9,7 @@ import { sha256 } from '../../records/content.js';
 import { indexEntryOf, schedulePath, scopeOfIndexEntry } from '../../records/paths.js';
 import { isWaiting, type ScheduledChange, type ScheduleOutcome, type Timing } from '../../records/scheduled-change.js';
 import type { ReleaseRequest } from '../../records/types.js';
-import { decryptText, encryptText } from '../../values/encryption/encrypted-value.js';
+import { decryptText, encryptText, isEncrypted, keyIdOf } from '../../values/encryption/encrypted-value.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
 import { IntegrityError, NotFoundError, TooLargeError } from '../../values/errors.js';
 import { limits } from '../../values/limits.js';
@@ -26,7 +26,7 @@ export type StoredRequest = Omit<ReleaseRequest, 'author' | 'expectedRelease' | 
 export interface IndexEntry {
   readonly name: string;
   readonly status: Timing['status'];
-  /** The due time, or that of the failure. It is 0 for a change that is due when it is approved. */
+  /** The due time, or that of the failure. It is 0 for a change that is due when it is approved, or has been released. */
   readonly atMs: number;
   readonly id: string;
   readonly scope: Scope;
@@ -60,19 +60,21 @@ export function ended(proposal: TimedProposal, status: Timing['status'], outcome
   return {
     ...proposal,
     approval: approval.status === 'pending' ? { ...approval, status: 'outdated' } : approval,
-    timing: { ...timing, status, outcome, documents: [] },
+    timing: { ...timing, status, outcome, documents: [], awaitsRollout: status === 'released' || undefined },
   };
 }
 
 /** Returns the name of the proposal's entry in the index, or `undefined` if it has none. */
 export function entryNameOf({ approval: { id, scope }, timing }: TimedProposal): string | undefined {
+  // The outcome of a rollout comes first, because the changes that wait depend on it.
+  if (timing.awaitsRollout === true) return [timing.status, 0, id, indexEntryOf(scope)].join();
   const isReported = timing.status === 'failed' && timing.isDismissed !== true;
   if (!isWaiting(timing) && !isReported) return undefined;
   return [timing.status, timing.outcome?.atMs ?? timing.atMs ?? 0, id, indexEntryOf(scope)].join();
 }
 
 function entryOf(name: string): IndexEntry | undefined {
-  const [, status, atMs, id, rest = ''] = /^(failed|pending|scheduled),(\d+),(\w+),(.+)$/u.exec(name) ?? [];
+  const [, status, atMs, id, rest = ''] = /^(failed|pending|released|scheduled),(\d+),(\w+),(.+)$/u.exec(name) ?? [];
   const scope = scopeOfIndexEntry(rest);
   return scope && { name, status: status as Timing['status'], atMs: Number(atMs), id: id!, scope };
 }
@@ -107,9 +109,22 @@ export class TimedProposals {
   }
 
   /** Returns the proposals of a scope that await their approval or their time. */
-  async waitingIn(scope: Scope, signal: AbortSignal | undefined): Promise<TimedProposal[]> {
+  waitingIn(scope: Scope, signal: AbortSignal | undefined): Promise<TimedProposal[]> {
+    return this.#indexedIn(scope, isWaiting, signal);
+  }
+
+  /** Returns the released proposals of a scope whose rollout has no recorded outcome yet. */
+  rollingOutIn(scope: Scope, signal: AbortSignal | undefined): Promise<TimedProposal[]> {
+    return this.#indexedIn(scope, ({ status }) => status === 'released', signal);
+  }
+
+  async #indexedIn(
+    scope: Scope,
+    isWanted: (entry: IndexEntry) => boolean,
+    signal: AbortSignal | undefined,
+  ): Promise<TimedProposal[]> {
     const name = describeScope(scope);
-    const own = (await this.entries(signal)).filter((each) => isWaiting(each) && describeScope(each.scope) === name);
+    const own = (await this.entries(signal)).filter((each) => isWanted(each) && describeScope(each.scope) === name);
     return (await Promise.all(own.map((entry) => this.behind(entry, signal)))).filter((each) => each !== undefined);
   }
 
@@ -186,6 +201,15 @@ export class TimedProposals {
     const request = decodeRecord<{ request?: StoredRequest }>(text)?.request;
     if (request === undefined) throw new IntegrityError(path, 'is missing or damaged; schedule the change again');
     return request;
+  }
+
+  /** Encrypts a waiting request with the first key, if it is under another, so that a rotation can retire the earlier one. */
+  async reseal(proposal: TimedProposal, signal: AbortSignal | undefined): Promise<void> {
+    if (this.#keys === undefined || proposal.timing.reverts !== undefined) return;
+    const path = this.#requestPathOf(proposal);
+    const sealed = (await this.#client.getOrUndefined(path, withSignal(signal)))?.data.toString() ?? '';
+    if (!isEncrypted(sealed) || keyIdOf(sealed) === this.#keys.primaryId) return;
+    await this.write([ops.set(path, this.#seal(proposal, await this.requestOf(proposal, signal)))], signal);
   }
 
   /** A request has its secrets in the clear, so it is encrypted as a whole. Without keys, a scope has no secrets. */

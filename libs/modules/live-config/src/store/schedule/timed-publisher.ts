@@ -30,7 +30,16 @@ import { CALLER, identitiesOf, type OnBehalfOf } from '../policy/identity.js';
 import type { Intent, PlannedRelease, Publisher } from '../publishing/publisher.js';
 import { intentOf } from '../publishing/release-changes.js';
 import type { StoreParts } from '../store-parts.js';
-import { changedKeysOf, findConflict, isAmong, keysToWaitWith, nameOf, withRequestedKeys } from './timed-keys.js';
+import { isSwitch, onlySwitches, readChangedSettings, stepsBackTo } from './flag-settings.js';
+import {
+  changedKeysOf,
+  findConflict,
+  isAmong,
+  keysToWaitWith,
+  nameOf,
+  switchesOf,
+  withRequestedKeys,
+} from './timed-keys.js';
 import { describeTimed, ended, type TimedProposal } from './timed-proposals.js';
 
 const DURATION_MS_MIN = 1000;
@@ -101,7 +110,7 @@ export class TimedPublisher {
     const timed = { id, approvedBy: decision?.by, writes: closing };
     // The revert is part of the change that was allowed, so it needs no approval of its own.
     if (timing.reverts !== undefined) {
-      const build = this.#reverting(timing.reverts, scope, signal);
+      const build = this.#reverting(timing.reverts, timing.keys, this.#contextOf({ scope, signal }));
       return this.#publisher.make({ scope, build, touches: [], author, comment, expectedRelease, signal, timed });
     }
     const stored = await this.#in.timed.requestOf(due, signal);
@@ -121,12 +130,20 @@ export class TimedPublisher {
     return this.#publisher.plan({ ...intent, force: true });
   }
 
-  #reverting(releases: readonly number[], scope: Scope, signal: AbortSignal): DraftBuilder {
+  #reverting(releases: readonly number[], keys: readonly DocumentKeyName[], context: ReadContext): DraftBuilder {
     const alsoReverts = releases.length > 1 ? releases.slice(0, -1) : undefined;
     return async (base) => {
-      const state = await readState(base, this.#contextOf({ scope, signal }), { isFile: false });
-      const changes = await resolveRevert(releases, state);
-      const { draft } = await plan({ changes, force: true }, state, budgetOf(scope));
+      const state = await readState(base, context, { isFile: false });
+      const change = await resolveRevert(releases, state).then(
+        (changes) => ({ changes }),
+        async (error: unknown) => {
+          // A flag that has got other rules or another share meanwhile keeps them, and only its switch goes back.
+          if (!(error instanceof InvalidInputError) || !keys.every(isSwitch)) throw error;
+          const before = await state.lookUp.record((await state.lookUp.record(releases[0]!))!.parent);
+          return { changes: [], edits: await stepsBackTo(before!, keys, context) };
+        },
+      );
+      const { draft } = await plan({ ...change, force: true }, state, budgetOf(context.scope));
       return { ...draft, revertOf: releases.at(-1), alsoReverts };
     };
   }
@@ -178,8 +195,16 @@ export class TimedPublisher {
     const { clock, timed } = this.#in;
     const { scope, signal } = intent;
     const context = this.#contextOf(intent);
-    const changed = await changedKeysOf(planned, context);
-    const earlier = await this.#findRevertsOf(withRequestedKeys(changed, request), planned.base.release, context);
+    const changedKeys = await changedKeysOf(planned, context);
+    const requested = [...withRequestedKeys(changedKeys, request), ...switchesOf(request.edits)];
+    const earlier = await this.#findRevertsOf(requested, planned.base.release, context);
+    const settings = await readChangedSettings(planned.base, planned.draft, context);
+    // The end of a kill switch or a trial must outlast a new share or rule, so it depends on the switch alone.
+    const endsSwitches =
+      onlySwitches(request) &&
+      settings.length > 0 &&
+      [...settings, ...earlier.flatMap(({ timing }) => timing.keys)].every(isSwitch);
+    const changed = endsSwitches ? settings : changedKeys;
     if (changed.length + earlier.length === 0)
       throw new InvalidInputError(
         'a temporary change',
