@@ -104,6 +104,15 @@ describe('the use of flags', () => {
     );
     await write('shop/web', 'flags: { cart: false }');
     await write('shop', 'm: 1');
+    const errorsOf = async (content: string, force = false) => {
+      const scopes = [{ application: 'web', documents: [{ name: 'main', format: 'yaml' as const, content }] }];
+      return (await stage.run(store.plan({ namespace: 'shop', scopes, force }))).scopes.flatMap(({ errors }) => errors);
+    };
+    const changes = [{ name: 'main', format: 'yaml' as const, content: 'flags: { cart: false }' }];
+    await stage.run(store.publish({ scope: 'shop/web', changes, source: { plan: 'first' } }));
+    expect(await errorsOf('n: 2')).toEqual([expect.stringContaining('flags.cart would be removed')]);
+    expect(await errorsOf('n: 2', true)).toEqual([]);
+    expect(await errorsOf('flags: { cart: true }')).toEqual([]);
   });
 
   it.each([

@@ -32,6 +32,7 @@ import { checkScope, describeScope, documentId, type Scope } from '../../values/
 import { knownProfileSets } from '../../values/validation/validate.js';
 import { readAudience } from '../../znodes/read-audience.js';
 import { checkMergeOptions } from '../publishing/release-changes.js';
+import { findLostFlags, readFlagUsers } from '../publishing/flags-in-use.js';
 import type { ScopeContent } from '../publishing/release-check.js';
 import { type Outline, outlineOf } from '../references/outline.js';
 import { checkResolves } from '../references/reference-check.js';
@@ -226,6 +227,8 @@ export class Planner {
     const isAffected = defaults.errors.length === 0 && (hasChanges(application) || hasChanges(defaults));
     const warnings = new Set(application.warnings);
     const errors = isAffected ? await this.#errorsOf([defaults.after, after], warnings) : [];
+    if (isAffected && errors.length === 0 && request.force !== true)
+      errors.push(...(await this.#lostFlagsOf(application, defaults, signal)));
     const plan = (step: number, invalid: readonly string[]): ScopePlan =>
       planOf({ ...application, warnings: [...warnings] }, step, invalid);
     const isValid = async (...levels: ScopeContent[]): Promise<boolean> => (await this.#errorsOf(levels)).length === 0;
@@ -255,6 +258,17 @@ export class Planner {
     if (await isValid(defaults.before, after)) return plan(STEP.beforeDefaults, (await keepsSecrets()) ? [] : [leak]);
     const advice = 'is valid only if the defaults change at the same moment; relax its schema in an earlier change';
     return plan(STEP.afterDefaults, [advice]);
+  }
+
+  async #lostFlagsOf(application: ComparedScope, defaults: ComparedScope, signal?: AbortSignal): Promise<string[]> {
+    const { errors, scope: user, subscribers } = application;
+    const [use] = errors.length > 0 ? [] : await readFlagUsers(user, this.#in.subscribers, signal);
+    if (use === undefined) return [];
+    const levelsOf = (version: 'after' | 'before'): Promise<Outline[]> =>
+      Promise.all([defaults, application].map((each) => this.#outlineOf(each[version])));
+    const inUse = subscribers.map(({ profiles }) => profiles);
+    const loss = findLostFlags({ user, names: use.names, inUse }, await levelsOf('before'), await levelsOf('after'));
+    return loss === undefined ? [] : [loss.message];
   }
 
   async #strayKeysOf(application: ComparedScope, defaults: ComparedScope): Promise<StrayKeys> {

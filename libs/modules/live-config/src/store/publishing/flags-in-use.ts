@@ -25,13 +25,7 @@ export async function checkKeepsFlagsInUse(
   context: ReadContext & { readonly subscribers: Subscribers },
 ): Promise<void> {
   const { scope, signal, subscribers, reader } = context;
-  const { nowMs, records } = await subscribers.flagUse(scope, signal);
-  const users = [...records]
-    .map(([application, { flags }]) => ({
-      application,
-      names: flags.filter((use) => isInUse(use, nowMs)).map(({ name }) => name),
-    }))
-    .filter(({ names }) => names.length > 0);
+  const users = await readFlagUsers(scope, subscribers, signal);
   if (users.length === 0) return;
   const before = await readOutline((await reader.intactRecord(scope, record.parent, signal))?.documents ?? [], context);
   const after = await readOutline(draft.documents, { ...context, inline: inlineOf(draft) });
@@ -45,24 +39,55 @@ export async function checkKeepsFlagsInUse(
     const other = (await readLiveOutlines({ ...context, scope: otherScope }).catch(unlessDenied))?.outlines[0] ?? [];
     const levelsOf = (changed: Outline): Outline[] => (isOwn ? [other, changed] : [changed, other]);
     const inUse = await subscribers.profilesInUse(user, signal);
-    // A job that runs now and then is not present, so its profiles are not known.
-    const known = [[], ...new Set([...before, ...other].flatMap(({ profile }) => profile ?? []))].map((each) =>
-      [each].flat(),
-    );
-    for (const profiles of new Map((inUse.length > 0 ? inUse : known).map((each) => [each.join(), each])).values()) {
-      const had = flagsSeenBy(profiles, levelsOf(before));
-      const has = flagsSeenBy(profiles, levelsOf(after));
-      const lost = names.filter((name) => had.has(name) && !has.has(name)).sort();
-      if (lost.length > 0)
-        throw new InvalidInputError(
-          lost
-            .slice(0, NAMES_MAX)
-            .map((name) => `flags.${name}`)
-            .join(', '),
-          `would be removed, although ${describeScope(user)} has evaluated it within the last day; remove it from the code first, or pass --force`,
-        );
-    }
+    const loss = findLostFlags({ user, names, inUse }, levelsOf(before), levelsOf(after));
+    if (loss !== undefined) throw loss;
   }
+}
+
+/** Returns the applications that get a scope's values and have flags in use, with the names of those. */
+export async function readFlagUsers(
+  scope: Scope,
+  subscribers: Subscribers,
+  signal: AbortSignal | undefined,
+): Promise<{ application: string; names: string[] }[]> {
+  const { nowMs, records } = await subscribers.flagUse(scope, signal);
+  return [...records]
+    .map(([application, { flags }]) => ({
+      application,
+      names: flags.filter((use) => isInUse(use, nowMs)).map(({ name }) => name),
+    }))
+    .filter(({ names }) => names.length > 0);
+}
+
+/** An application, the flags that it uses, and the profiles of its present replicas. */
+interface FlagUser {
+  readonly user: Scope;
+  readonly names: readonly string[];
+  readonly inUse: readonly (readonly string[])[];
+}
+
+/** Returns the refusal of a change that takes a flag from its user. Both versions have the defaults first, and then the application. */
+export function findLostFlags(
+  { inUse, names, user }: FlagUser,
+  before: readonly Outline[],
+  after: readonly Outline[],
+): InvalidInputError | undefined {
+  // A job that runs now and then is not present, so its profiles are not known.
+  const known = [[], ...before.flat().flatMap(({ profile }) => (profile === undefined ? [] : [[profile]]))];
+  for (const profiles of new Map((inUse.length > 0 ? inUse : known).map((each) => [each.join(), each])).values()) {
+    const had = flagsSeenBy(profiles, before);
+    const has = flagsSeenBy(profiles, after);
+    const lost = names.filter((name) => had.has(name) && !has.has(name)).sort();
+    if (lost.length > 0)
+      return new InvalidInputError(
+        lost
+          .slice(0, NAMES_MAX)
+          .map((name) => `flags.${name}`)
+          .join(', '),
+        `would be removed, although ${describeScope(user)} has evaluated it within the last day; remove it from the code first, or pass --force`,
+      );
+  }
+  return undefined;
 }
 
 function flagsSeenBy(profiles: readonly string[], levels: readonly Outline[]): ReadonlyMap<string, unknown> {
