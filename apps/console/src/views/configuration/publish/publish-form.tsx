@@ -1,9 +1,9 @@
-import { Alert, Group, NumberInput, Radio, Skeleton, Stack, Switch, Text, TextInput } from '@mantine/core';
+import { Alert, Skeleton, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useIdentity, useMay } from '../../../common/access/identity.js';
 import { type BodyOf, call } from '../../../common/api/call.js';
 import { asProblem, Problem } from '../../../common/api/problem.js';
-import type { KeyEdit, ReleaseChoices, ReleasePlan, ScheduledChange } from '../../../common/api/types.js';
+import type { KeyEdit, ReleasePlan, ScheduledChange } from '../../../common/api/types.js';
 import { useAction } from '../../../common/api/use-action.js';
 import { useAnswer, usePosted } from '../../../common/api/use-answer.js';
 import { DiffView } from '../../../common/editor/lazy.js';
@@ -12,8 +12,8 @@ import { describeOutcome, type Outcome, releaseOrPropose } from '../approvals/re
 import { changesOf, type Draft, hasSecret } from '../documents/drafts.js';
 import { MASK } from '../leaves.js';
 import { APPLICATION, idOf, nameOf, type Scope, subjectOf } from '../scope.js';
+import { choiceOf, FIRST_PACE, PaceInput } from './pace-input.js';
 import { PlanSummary } from './release-plan.js';
-import { stagesOf } from './stages.js';
 import { AT_ONCE, dueTimeOf, TimeInput } from './time-input.js';
 import { ValueChanges } from './value-changes.js';
 
@@ -55,9 +55,11 @@ export function openPublishForm(props: PublishFormProps): void {
 const FORCE = 'Force: publish although it seems unable to take effect';
 const MORE_REFUSALS = 'This change is meant to refuse more requests (4xx)';
 const SLOWER = 'This change is meant to make requests slower';
+const EMERGENCY = 'Emergency: skip approval and stages, and abort a running rollout';
 const AUTHOR_KEY = 'corral.author';
 const PLAN = `${APPLICATION}/release-plan` as const;
 const RELEASES = `${APPLICATION}/releases` as const;
+const SCHEDULE = `${APPLICATION}/scheduled-changes` as const;
 
 /** The name that a person has given on a server without sign-in. */
 export const savedAuthor = (): string | undefined => localStorage.getItem(AUTHOR_KEY) || undefined;
@@ -74,53 +76,35 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
   const time = isEmergency ? { ...chosenTime, isLater: false } : chosenTime;
   const atMs = dueTimeOf(time);
   const choices = useAnswer(`${APPLICATION}/release-choices`, { path: scope });
-  const mayForce = useMay()(
-    choices.data?.emergencyRole === 'writer' ? 'editor' : 'admin',
-    choices.data?.emergencyRole === 'writer' ? subjectOf(scope) : { namespace: scope.namespace },
-  );
+  const mayForce = useMayForce(scope, choices.data?.emergencyRole === 'writer');
   const choice = isEmergency ? { emergency: 'planned' } : choices.data && choiceOf(pace, choices.data);
   const force = isInsisting || undefined;
   const change = choice && { changes: changesOf(documents), ...(edits.length > 0 && { edits }), force, ...choice };
   const planned = usePosted(PLAN, change && { path: scope, body: change });
   const plan = planned.data;
+  const hasOnlyEdits = documents.length === 0;
   // An edit of a key fits any release, so it only has to be the one that the plan has shown.
-  const expectedRelease = documents.length === 0 ? plan?.base : release;
+  const base = hasOnlyEdits ? plan?.base : release;
   const note = isEmergency ? { emergency: comment } : { comment, allowRefusals, allowSlower };
   // The form cannot be sent before its change has a plan.
   const body = { ...change!, ...note, promotedFrom, forMs: time.forMs };
   const schedule = (): Promise<ScheduledChange> =>
-    call('post', `${APPLICATION}/scheduled-changes`, {
-      path: scope,
-      body: {
-        ...body,
-        atMs: atMs!,
-        expectedRelease: documents.length === 0 ? undefined : release,
-        author: savedAuthor(),
-      },
-    });
+    scheduleChange(scope, { ...body, atMs: atMs!, expectedRelease: hasOnlyEdits ? undefined : release });
   const publish = (): Promise<Outcome> =>
-    publishAsPlanned(
-      scope,
-      { change: change!, body, base: expectedRelease },
-      documents.length === 0 ? plan : undefined,
-    ).catch((error: unknown) => {
-      planned.reload();
-      throw error;
-    });
+    publishAsPlanned(scope, { change: change!, body, base }, hasOnlyEdits ? plan : undefined).catch(
+      (error: unknown) => {
+        planned.reload();
+        throw error;
+      },
+    );
   const submit = (): Promise<Outcome | ScheduledChange> => (time.isLater ? schedule() : publish());
   const { isRunning, problem, run } = useAction(submit, { done: describeOutcome, onDone, showsProblem: true });
-  const showsTexts = mayShowTexts(documents, plan, planned.problem !== undefined);
   const mayGoNow = isEmergency ? comment.trim() !== '' : plan?.rollingOut === undefined;
   const isValid = plan !== undefined && (time.isLater ? atMs !== undefined : mayGoNow);
   const timeInput = <TimeInput time={time} mayBeLater={!isEmergency} onChange={setTime} />;
+  const hasTime = time.isLater || time.forMs !== undefined;
   // This is also how a release looks whose answer was lost.
-  if (
-    plan?.documents.length === 0 &&
-    plan.rollingOut === undefined &&
-    !isRunning &&
-    !time.isLater &&
-    time.forMs === undefined
-  )
+  if (plan?.documents.length === 0 && plan.rollingOut === undefined && !isRunning && !hasTime)
     return (
       <Form submit="Done" onSubmit={onDone}>
         <Text size="sm">Release {plan.base} already has these values, so there is nothing to publish now.</Text>
@@ -136,12 +120,7 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
       problem={planned.problem ?? problem ?? choices.problem}
       {...(isEmergency && { color: 'red' })}
     >
-      {showsTexts && documents.map((draft) => <DraftDiff key={idOf(draft)} draft={draft} />)}
-      {documents.length > 0 && edits.length > 0 && (
-        <Text size="sm">These are the values that result. An edit of a key wins over the text of its document.</Text>
-      )}
-      {(edits.length > 0 || !showsTexts) &&
-        (plan ? <ValueChanges documents={plan.documents} /> : planned.isLoading && <Skeleton h={88} />)}
+      <Differences documents={documents} edits={edits} planned={planned} />
       <NoteInputs comment={comment} isRequired={isEmergency} onChange={setComment} />
       {timeInput}
       {!isEmergency && choices.data && <PaceInput pace={pace} choices={choices.data} onChange={setPace} />}
@@ -149,14 +128,35 @@ function PublishForm({ scope, release, documents, edits, promotedFrom, onDone }:
       {plan?.stages && <Option label={MORE_REFUSALS} isOn={allowRefusals} set={setAllowRefusals} />}
       {plan?.stages && <Option label={SLOWER} isOn={allowSlower} set={setAllowSlower} />}
       {(planned.problem ?? force) && <Option label={FORCE} isOn={isInsisting} set={setInsisting} />}
-      {mayForce && (
-        <Option
-          label="Emergency: skip approval and stages, and abort a running rollout"
-          isOn={isEmergency}
-          set={setEmergency}
-        />
-      )}
+      {mayForce && <Option label={EMERGENCY} isOn={isEmergency} set={setEmergency} />}
     </Form>
+  );
+}
+
+function useMayForce(scope: Scope, isOpenToWriters: boolean): boolean {
+  const may = useMay();
+  return isOpenToWriters ? may('editor', subjectOf(scope)) : may('admin', { namespace: scope.namespace });
+}
+
+const scheduleChange = (scope: Scope, body: BodyOf<'post', typeof SCHEDULE>): Promise<ScheduledChange> =>
+  call('post', SCHEDULE, { path: scope, body: { ...body, author: savedAuthor() } });
+
+interface DifferencesProps extends Pick<PublishFormProps, 'documents' | 'edits'> {
+  readonly planned: { readonly data: ReleasePlan | undefined; readonly isLoading: boolean; readonly problem: unknown };
+}
+
+function Differences({ documents, edits, planned }: DifferencesProps): React.JSX.Element {
+  const plan = planned.data;
+  const showsTexts = mayShowTexts(documents, plan, planned.problem !== undefined);
+  return (
+    <>
+      {showsTexts && documents.map((draft) => <DraftDiff key={idOf(draft)} draft={draft} />)}
+      {documents.length > 0 && edits.length > 0 && (
+        <Text size="sm">These are the values that result. An edit of a key wins over the text of its document.</Text>
+      )}
+      {(edits.length > 0 || !showsTexts) &&
+        (plan ? <ValueChanges documents={plan.documents} /> : planned.isLoading && <Skeleton h={88} />)}
+    </>
   );
 }
 
@@ -242,83 +242,5 @@ function DraftDiff({ draft }: { readonly draft: Draft }): React.JSX.Element {
         format={draft.format}
       />
     </div>
-  );
-}
-
-/** How fast a release reaches instances. */
-interface Pace {
-  /** The name of a strategy, or `_all` or `_gradual`, which no strategy can be called. */
-  readonly kind: string;
-  /** Of each stage: `10, 50`. */
-  readonly percents: string;
-  /** Of each stage. */
-  readonly minutes: number;
-  /** A person promotes each stage. */
-  readonly isManual: boolean;
-}
-
-const FIRST_PACE: Pace = { kind: 'canary', percents: '10, 50', minutes: 5, isManual: false };
-
-/** Returns the fields of a release that ask for this pace, or `undefined` while its stages are invalid. */
-function choiceOf(
-  { isManual, kind, minutes, percents }: Pace,
-  { requiredStrategy }: ReleaseChoices,
-): Pick<BodyOf<'post', typeof PLAN>, 'rollout' | 'strategy'> | undefined {
-  if (requiredStrategy !== undefined || kind === '_all') return {};
-  if (kind !== '_gradual') return { strategy: kind };
-  const stages = stagesOf(percents, minutes, isManual);
-  return stages && { rollout: { stages } };
-}
-
-/** Asks whether all instances get a release at once, or some of them first. */
-function PaceInput({
-  pace,
-  choices: { requiredStrategy, strategies },
-  onChange,
-}: {
-  readonly pace: Pace;
-  readonly choices: ReleaseChoices;
-  readonly onChange: (pace: Pace) => void;
-}): React.JSX.Element {
-  const { isManual, kind, minutes, percents } = pace;
-  const isValid = stagesOf(percents, minutes, isManual) !== undefined;
-  if (requiredStrategy !== undefined)
-    return <Text size="sm">The namespace requires the strategy {requiredStrategy}.</Text>;
-  return (
-    <Stack gap="sm">
-      <Radio.Group label="Strategy" value={kind} onChange={(next) => onChange({ ...pace, kind: next })}>
-        <Group mt={6}>
-          {strategies.map((name) => (
-            <Radio key={name} value={name} label={name === 'canary' ? 'Canary first' : name} />
-          ))}
-          <Radio value="_all" label="All instances at once" />
-          <Radio value="_gradual" label="Staged rollout" />
-        </Group>
-      </Radio.Group>
-      {kind === '_gradual' && (
-        <Group align="flex-start" grow preventGrowOverflow={false}>
-          <TextInput
-            label="Percent of the instances"
-            description="One value per stage; all instances follow the last"
-            value={percents}
-            error={isValid ? undefined : 'must be increasing numbers up to 100, such as 10, 50'}
-            onChange={(event) => onChange({ ...pace, percents: event.currentTarget.value })}
-          />
-          <NumberInput
-            label="Minutes per stage"
-            description="Rolls back if an instance rejects it"
-            value={minutes}
-            min={0}
-            onChange={(next) => onChange({ ...pace, minutes: Number(next) })}
-          />
-          <Switch
-            mt={30}
-            label="Promote each stage manually"
-            checked={isManual}
-            onChange={(event) => onChange({ ...pace, isManual: event.currentTarget.checked })}
-          />
-        </Group>
-      )}
-    </Stack>
   );
 }
