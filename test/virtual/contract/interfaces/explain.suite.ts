@@ -26,6 +26,8 @@ export function explainSuite(stage: InterfaceStage): void {
     expect(await explain('level')).toMatch(
       /level = "info"\s+a runs release 3, with the profiles eu.*has not applied release 4: .*too loud.*although release 4 is in force/su,
     );
+    await stage.outputOf(['flag', 'on', 'explained/flags', 'search', '--create', '--add', 'id=7'], stage.as('ada'));
+    expect(await config('explain explained/flags flags.search')).toMatch(/flags.search = .*targeting.*release 1/su);
     await expect(config('explain explained/web pool --instance b')).rejects.toThrow('name one such as a');
     await stage.wait(replica.close());
   });

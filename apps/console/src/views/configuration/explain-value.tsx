@@ -28,6 +28,7 @@ function Explanation({
   const table = useAnswer(`${APPLICATION}/keys`, { path: scope, query: { profiles: subscriber.profiles } });
   const request = key === '' ? undefined : { path: scope, body: { key, instance: subscriber.instanceId } };
   const { data, isLoading, problem } = usePosted(`${APPLICATION}/keys/explain`, request);
+  const names = table.data?.keys.map(({ name }) => name) ?? [];
   const { defaultsRelease, profiles, release } = data?.instance ?? subscriber;
   return (
     <Stack mih={260}>
@@ -38,7 +39,8 @@ function Explanation({
       </Text>
       <Autocomplete
         label="Key"
-        data={table.data?.keys.map(({ name }) => name) ?? []}
+        // The suggestions would cover the answer.
+        data={names.includes(typed) ? [] : names}
         limit={SUGGESTIONS_MAX}
         value={typed}
         onChange={setTyped}
@@ -55,9 +57,9 @@ function Explanation({
         <List size="sm" spacing="xs" style={{ overflowWrap: 'anywhere' }}>
           {[data.setBy, ...data.overrides].map((setting, index) => (
             <List.Item key={`${setting.scope} ${setting.document}`}>
-              {index === 0 ? 'The value is ' : 'It overrides '}
+              {index === 0 ? 'Its release has the value ' : 'It overrides '}
               <Code>{JSON.stringify(index === 0 ? (data.resolved ?? setting.value) : setting.value)}</Code>, which{' '}
-              {setting.author} set in {setting.scope}, document {setting.document}, with release {setting.release}{' '}
+              {setting.author} set in {setting.scope}, document {setting.document}, with release {setting.release},{' '}
               <Ago atMs={setting.createdAtMs} />.
             </List.Item>
           ))}

@@ -28,6 +28,7 @@ export async function findSubscriber(
 export function releaseCaveatOf(running: number, { release, rollout, scope }: ScopeStatus): string | undefined {
   const name = describeScope(scope);
   if (running === rollout?.release) return `it runs release ${running} of ${name}, which is being rolled out`;
+  if (running === 0 && release > 0) return `it has not reported a release of ${name} yet, as while it starts`;
   if (running !== release) return `it runs release ${running} of ${name}, although release ${release} is in force`;
   return rollout && `the rollout of release ${rollout.release} of ${name} has not reached it`;
 }

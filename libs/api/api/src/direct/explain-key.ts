@@ -3,6 +3,7 @@ import type { ConfigStore, ConfigValue, Scope } from '@corral/live-config';
 import {
   describeScope,
   documentId,
+  isFlagDefinition,
   isSharedDocument,
   isTree,
   levelsOf,
@@ -77,7 +78,8 @@ export async function explainKey(
       'not-found',
       [`${instanceId ?? describeScope(target)} has no value ${name}`, ...caveats].join('; '),
     );
-  if (isTree(value) && Object.keys(value).length > 0)
+  // The definition of a flag is one value.
+  if (isTree(value) && Object.keys(value).length > 0 && !isFlagDefinition(name, value))
     throw new ProblemError(
       'not-found',
       `${name} has several values; name one, such as ${name}.${Object.keys(value)[0]}`,
