@@ -28,6 +28,7 @@ const GRANTS = {
   editor: [{ role: 'editor', namespace: 'shop' }],
   flags: [{ role: 'editor', namespace: 'shop/web', section: 'flags' }],
   web: [{ role: 'writer', namespace: 'shop/web' }],
+  admin: [{ role: 'admin', namespace: 'shop' }],
 };
 
 describe('editors and shared values', () => {
@@ -254,5 +255,15 @@ describe('editors and shared values', () => {
     }
     expect(released).toBeGreaterThan(20);
     expect(await readEverything('editor', ['web', '_defaults'])).not.toContain(SECRET);
+  });
+
+  it('shows the editor of one application its pending proposals, and no others', async () => {
+    await as('admin').send('PUT', '/v1/config/namespaces/shop/policy', { requireApproval: true });
+    expect(await release('flags', set('flags.proposed', 'true'))).toContain('409');
+    expect(await release('writer', set('proposed', 'true'), '_defaults')).toContain('409');
+    const pendingFor = async (token: keyof typeof GRANTS) =>
+      (await as(token).get('/v1/config/approvals')).body.approvals;
+    expect(await pendingFor('flags')).toMatchObject([{ scope: { application: 'web' } }]);
+    expect(await pendingFor('writer')).toHaveLength(2);
   });
 });

@@ -283,7 +283,7 @@ const namespaces = (
   },
   approvals: async ({ namespace }, { signal }) => ({ approvals: await store.approvals.list(namespace, { signal }) }),
   pendingApprovals: async (_request, { signal }) => ({
-    approvals: await store.approvals.pending((namespace) => mayRead({ namespace }), { signal }),
+    approvals: (await store.approvals.pending(undefined, { signal })).filter(({ scope }) => mayRead(scope)),
   }),
   approval: ({ id, namespace }, call) => store.approvals.get(namespace, id, onBehalfOf(call)),
   approve: async ({ id, namespace }, call) =>

@@ -26,15 +26,19 @@ export function PendingApprovals({
   readonly namespace: string;
   readonly application?: string;
 }): React.JSX.Element | null {
-  // A role on one application does not cover the proposals of its namespace.
-  const { data } = useAnswer('/v1/config/namespaces/{namespace}/approvals', {
+  // A role on one application shows only that its proposals wait, which their author must be able to see.
+  const mayReview = useMay()('viewer', { namespace });
+  const own = useAnswer('/v1/config/approvals', { refreshMs: REFRESH_MS, isEnabled: !mayReview });
+  const all = useAnswer('/v1/config/namespaces/{namespace}/approvals', {
     path: { namespace },
     refreshMs: REFRESH_MS,
-    isEnabled: useMay()('viewer', { namespace }),
+    isEnabled: mayReview,
   });
+  const { data } = mayReview ? all : own;
   const nowMs = useNowMs();
   const shown = (data?.approvals ?? []).filter(
     ({ atMs, decision, forMs, scope, status }) =>
+      scope.namespace === namespace &&
       (status === 'rejected' ? nowMs - decision!.atMs < REJECTED_SHOWN_MS : status !== 'approved') &&
       // The list of scheduled changes reports the end of a proposal that has a time.
       !(status === 'outdated' && (atMs ?? forMs) !== undefined) &&
@@ -57,9 +61,11 @@ export function PendingApprovals({
                 </b>
               )}
             </Text>
-            <Button size="xs" variant="default" flex="none" onClick={() => openReview(approval)}>
-              {approval.status === 'rejected' ? 'Show …' : 'Review …'}
-            </Button>
+            {mayReview && (
+              <Button size="xs" variant="default" flex="none" onClick={() => openReview(approval)}>
+                {approval.status === 'rejected' ? 'Show …' : 'Review …'}
+              </Button>
+            )}
           </Group>
         ))}
       </Stack>
