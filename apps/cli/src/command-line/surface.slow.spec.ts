@@ -26,13 +26,15 @@ function parsed(option: Option, text: string): unknown {
 
 describe('durations', () => {
   /** Every other number is a duration, so that a new flag has to choose. */
-  const OTHER_NUMBER = /<(?:n|count|port|bytes|part|zxid)>$/;
+  const OTHER_NUMBER = /<(?:n|count|port|bytes|part|percent|zxid)>$/;
+  /** This option takes a moment. */
+  const DUE_TIME = '--at <time>';
   const TIME = /--[\w-]*(?:timeout|interval|wait|ttl|delay|period|expir|lifetime|-ms\b)\S* |[<[](?:ms|seconds|time)\b/;
   const durations = (): [string, Option][] =>
     optionsOf(program, 'corral').filter(
       ([, option]) =>
         /duration/.test(option.flags) ||
-        TIME.test(option.flags) ||
+        (TIME.test(option.flags) && option.flags !== DUE_TIME) ||
         (typeof parsed(option, '1') === 'number' && !OTHER_NUMBER.test(option.flags)),
     );
 
@@ -56,7 +58,7 @@ describe('durations', () => {
     }
   });
 
-  it('are milliseconds without a unit, except for the lifetimes of tokens and backups', () => {
+  it('are milliseconds without a unit, except for the lifetimes of changes, tokens and backups', () => {
     const ofTokens = (group: string) =>
       ['issue --expires-in', 'rotate --grace', 'rotate --expires-in', 'create --expires-in'].map((flag) => [
         `corral ${group} ${flag} <duration>`,
@@ -64,6 +66,9 @@ describe('durations', () => {
       ]);
     const others = durations().filter(([, option]) => parsed(option, '250') !== 250);
     expect(others.map(([name, option]) => [name, parsed(option, '250')])).toEqual([
+      ...['config set', 'config unset', 'config publish', 'config revert', 'flag on', 'flag share', 'flag off'].map(
+        (command) => [`corral ${command} --for <duration>`, 'rejected'],
+      ),
       ...ofTokens('token'),
       ['corral backup --keep <duration>', 'rejected'],
       ['corral backup --every <duration>', 'rejected'],
@@ -74,7 +79,7 @@ describe('durations', () => {
 it('the help leads with the everyday commands, and has znodes late', () => {
   const help = program.helpInformation();
   const names = Array.from(help.matchAll(/^ {2}(\S+) /gm), ([, name]) => name);
-  expect(names.slice(0, 4)).toEqual(['config', 'service', 'run', 'jobs']);
+  expect(names.slice(0, 5)).toEqual(['config', 'flag', 'service', 'run', 'jobs']);
   expect(names.indexOf('ls')).toBeGreaterThan(names.indexOf('restore'));
 });
 

@@ -5,16 +5,20 @@ import { SpringMirror } from '@corral/importers';
 import { ConfigStage, SCOPE } from '@corral/live-config/testing';
 import type { SessionlessSubscribers } from '@corral/serving';
 import { testHost } from '@corral/serving/testing';
+import { silentLogger } from '@corral/primitives';
 import { offLoopWork } from '@corral/timing';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { RolloutController } from './controller/controller.js';
+import { Scheduler } from './controller/scheduler.js';
+import { scopePaths } from './records/paths.js';
 import type { ConfigStore } from './store/config-store.js';
 import { CALLER } from './store/policy/identity.js';
 import type { ConfigSubscription } from './subscription/config-subscription.js';
 import type { ConfigSnapshot } from './subscription/types.js';
 import { limits } from './values/limits.js';
+import { storeFlagCounts } from './znodes/flag-use-store.js';
 
 const LISTED = listedZnodes(readFileSync(new URL('../README.md', import.meta.url), 'utf8'), 'Configuration znodes');
 /** This value is random, so it needs two znodes even after compression. */
@@ -29,6 +33,7 @@ let subscription: ConfigSubscription;
 let silent: ConfigSubscription;
 let namesakes: ConfigSubscription[];
 let controller: RolloutController;
+let scheduler: Scheduler;
 let mirror: SpringMirror;
 let host: SessionlessSubscribers;
 
@@ -54,6 +59,12 @@ beforeEach(async () => {
   await stage.run(store.setPolicy('bank', { requireApproval: true, emergencyRequiresAdmin: true, watchMs: 60_000 }));
   const proposal = { scope: 'bank/safe', changes: yaml('s: 1\n'), [CALLER]: 'ada' };
   await expect(stage.run(store.publish(proposal))).rejects.toThrow('awaits approval');
+  const nowMs = stage.clock.wallClockMs();
+  const rights = { name: 'ada', mayRead: () => true, mayReadSecrets: () => true, sectionsIn: () => undefined };
+  const planned = { scope: 'bank/safe', changes: yaml('s: 2\n'), [CALLER]: 'ada' };
+  await stage.run(store.limitedTo(rights).schedule.add(planned, nowMs + 3_600_000));
+  const counts = [{ name: 'search', revision: 'true', variants: { on: 1 } }];
+  await stage.run(storeFlagCounts(client, scopePaths('/corral/config', SCOPE), counts, { nowMs }));
   subscription = stage.subscribe(client, { instanceId: 'one' });
   namesakes = [];
   for (const each of [await stage.client(), await stage.client()]) {
@@ -62,10 +73,16 @@ beforeEach(async () => {
   }
   const { clock } = stage;
   controller = new RolloutController(client, store, { clock });
+  scheduler = new Scheduler(store, {
+    rightsOf: () => Promise.resolve(rights),
+    isClockConfirmed: () => Promise.resolve(true),
+    logger: silentLogger,
+  });
   mirror = new SpringMirror(client, store, { namespace: 'shop', clock });
   host = testHost(client, { clock });
   await stage.run(host.host({ namespace: 'shop', application: 'kiosk' }, { instanceId: 'hosted', labels: {} }));
   controller.start();
+  scheduler.start();
   mirror.start();
   // The first rounds of the controller look at everything; later ones only at what has changed.
   await stage.pass(15_000);
@@ -83,7 +100,7 @@ beforeEach(async () => {
 afterEach(async () => {
   host.close();
   const closed = [subscription, silent, ...namesakes].map((each) => each.close());
-  await stage.runFor(100, Promise.all([controller.stop(), mirror.stop(), ...closed]));
+  await stage.runFor(100, Promise.all([controller.stop(), scheduler.stop(), mirror.stop(), ...closed]));
 });
 
 it('every znode is listed, and every one listed is kept', async () => {
@@ -94,8 +111,8 @@ it('every znode is listed, and every one listed is kept', async () => {
 
 /** These znodes hold nothing themselves, and exist only as parents of others. */
 const HOMES = ['/corral/config', '/corral/config/<namespace>', '/corral/config/<namespace>/<scope>'];
-/** These znodes hold decisions of people, so they cannot be rebuilt from anything else. */
-const NOT_REBUILT = /_policies|_approvals/;
+/** These znodes hold decisions of people or counts of the past, so they cannot be rebuilt from anything else. */
+const NOT_REBUILT = /_policies|_approvals|_schedule\b|flag-use/;
 
 describe.each(LISTED.map(({ path, includes }) => [path, includes] as const))('%s', (listed, includes) => {
   it.each(DAMAGES)('may be %s', async (damage) => {
