@@ -193,7 +193,7 @@ it('only delivers a live value to an application that never subscribes', async (
   const { release, starts, state } = supervise(undefined);
   await pass(MINUTE_MS);
   await release({ PASS: 'old', page: { size: 1 } });
-  expect([starts(), state.reservations]).toEqual([['old'], { isUnconfirmed: true }]);
+  expect([starts(), state.reservations]).toEqual([['old'], { isUnconfirmed: true, hiddenVariables: [] }]);
 });
 
 it('returns to the previous variables if a ready application is no longer ready, and keeps it running even so', async () => {
