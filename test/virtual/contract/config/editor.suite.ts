@@ -262,7 +262,7 @@ describe('editors and shared values', () => {
     expect(await release('flags', set('flags.proposed', 'true'))).toContain('409');
     expect(await release('writer', set('proposed', 'true'), '_defaults')).toContain('409');
     const pendingFor = async (token: keyof typeof GRANTS) =>
-      (await as(token).get('/v1/config/approvals')).body.approvals;
+      (await as(token).get('/v1/config/approvals')).body.approvals as unknown[];
     expect(await pendingFor('flags')).toMatchObject([{ scope: { application: 'web' } }]);
     expect(await pendingFor('writer')).toHaveLength(2);
   });

@@ -77,8 +77,7 @@ describe('a change for later', () => {
     await stage.pass(1000);
     await startScheduler();
     await later(5000, { sale: 'true' });
-    const multi = own.multi.bind(own);
-    let stalled: Parameters<typeof multi>[0] | undefined;
+    let stalled: Parameters<typeof own.multi>[0] | undefined;
     own.multi = (writes) => new Promise(() => (stalled = writes));
     await stage.pass(7000);
     expect(await values()).toMatchObject({ sale: false });
