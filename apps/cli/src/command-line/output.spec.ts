@@ -17,6 +17,7 @@ const WITHOUT_OUTPUT = {
     'serve',
     'platform',
     'shell',
+    'lane proxy',
     'lock run',
     'run',
     'elect run',
