@@ -24,6 +24,7 @@ const WITHOUT_OUTPUT = {
     'semaphore run',
     'failover run',
     'failover proxy',
+    'lane proxy',
     'bridge consul',
   ],
   'prints a file in the format of another program': [

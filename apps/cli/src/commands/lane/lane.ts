@@ -47,6 +47,7 @@ function defineAdd(group: Command): void {
     .description('Announce the previews of a lane, so that its calls to these services fail until one serves.')
     .argument('<lane>', LANE)
     .argument('<services...>', 'the services that have changed')
+    .addOption(outputOption())
     .addHelpText('after', notes({ examples: ['corral lane add pr-42 pricing'] }))
     .action(async (name, services, options) => {
       if (!isLaneName(name)) throw new UsageError(`the lane ${LANE_RULE}`);
@@ -56,7 +57,7 @@ function defineAdd(group: Command): void {
           await registry.registerStatic(claimOf(instance));
         }
       });
-      console.log(`added lane ${name} to ${services.join(', ')}`);
+      return show(options, { services }, () => [`added lane ${name} to ${services.join(', ')}`]);
     });
 }
 
