@@ -17,7 +17,6 @@ const WITHOUT_OUTPUT = {
     'serve',
     'platform',
     'shell',
-    'lane proxy',
     'lock run',
     'run',
     'elect run',
