@@ -1,8 +1,9 @@
 import { systemTimers } from '@corral/client';
 import { currentLane } from '@corral/registry/internal';
 import { afterEach, expect, it } from '@jest/globals';
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { once } from 'node:events';
-import { type Agent, createServer, get, type RequestListener, type Server } from 'node:http';
+import { Agent, createServer, get, type RequestListener, type Server } from 'node:http';
 import { type AddressInfo, Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { countCalls } from '../config/call-counting.js';
@@ -52,6 +53,21 @@ it('does not give the lane of the request that has opened a connection to the ca
   const lane = await textOf(url);
   connection!.destroy();
   expect(lane).toBe('undefined');
+});
+
+it('keeps the context of each HTTP call on a connection that a request in a lane has opened', async () => {
+  const callee = await listen(({ socket, url }, response) => (url === '/reset' ? socket.destroy() : response.end()));
+  const [agent, own] = [new Agent({ keepAlive: true }), new AsyncLocalStorage<string>()];
+  const url = await listen(({ url: path }, response) => {
+    const answer = (): void => void response.end(`${own.getStore()} ${currentLane()}`);
+    own.run(path!, () =>
+      get(callee + path, { agent }, (reply) => reply.resume().on('end', answer)).on('error', answer),
+    );
+  });
+  await textOf(url, IN_LANE);
+  const answers = [await textOf(`${url}/reset`), await textOf(`${url}/reset`, IN_LANE)];
+  own.disable();
+  expect(answers).toEqual(['/reset undefined', '/reset pr-1']);
 });
 
 it('names the lane in a call with axios whose baggage a tracer replaces', async () => {

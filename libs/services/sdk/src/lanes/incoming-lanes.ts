@@ -41,8 +41,17 @@ function keepConnectionsOutOfLanes(): void {
   const atStart = outsideLanes(() => new AsyncResource('corral.connection'));
   const connect = Reflect.get(Socket.prototype, 'connect') as (...args: unknown[]) => Socket;
   Socket.prototype.connect = function (this: Socket, ...args: unknown[]): Socket {
-    if (currentVisit() !== undefined) this.emit = atStart.bind(this.emit.bind(this));
+    if (currentVisit() !== undefined) emitIn(atStart, this);
     return connect.apply(this, args);
+  };
+}
+
+function emitIn(context: AsyncResource, socket: Socket): void {
+  const emit = socket.emit.bind(socket);
+  socket.emit = (event: string, ...args: unknown[]): boolean => {
+    // An agent gives its connection to one request at a time, and Node.js then runs the events in the context of that request.
+    const servesHttpRequest = Reflect.get(socket, '_httpMessage') != null;
+    return servesHttpRequest ? emit(event, ...args) : context.runInAsyncScope(() => emit(event, ...args));
   };
 }
 
