@@ -1,4 +1,5 @@
 import { isLaneName } from '@corral/primitives';
+import { unescape } from 'node:querystring';
 /** Reads and writes the lane in the header `baggage` of https://www.w3.org/TR/baggage/. */
 
 export const BAGGAGE = 'baggage';
@@ -11,7 +12,8 @@ export function laneInBaggage(header: unknown): string | undefined {
   if (Array.isArray(header)) return laneInBaggage(header.join(','));
   if (typeof header !== 'string' || !header.includes(KEY)) return undefined;
   const member = header.split(',').find((each) => keyOf(each) === KEY);
-  const lane = /=([^;]*)/.exec(member ?? '')?.[1]?.trim();
+  // Some tracers encode the properties as a part of the value, so the member is decoded before they are cut off.
+  const lane = /=([^;]*)/.exec(unescape(member ?? ''))?.[1]?.trim();
   return isLaneName(lane) ? lane : undefined;
 }
 
