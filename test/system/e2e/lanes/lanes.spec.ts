@@ -148,6 +148,10 @@ it('fails the calls of a preview that does not start', async () => {
   const names = { CORRAL_LANE: 'broken', SERVICE: 'tax', LABEL: 'tax@broken', PROTO: join(home, 'hops.proto') };
   const ports = { TCP_PORT: String(await freePort()), GRPC_PORT: String(await freePort()) };
   await node([join(PROGRAMS, 'hop.js')], { ...names, ...ports }).ended();
+  expect(await corral('lane add typo pricing txa')).toMatchObject({
+    code: 1,
+    output: expect.stringContaining('txa has no'),
+  });
   expect((await corral('lane add unborn pricing')).output).toBe('added lane unborn to pricing\n');
   expect(await members()).toEqual(['broken tax missing', 'unborn pricing missing']);
   for (const lane of ['broken', 'unborn']) await untilTrace(lane, 'has crashed');

@@ -1,8 +1,9 @@
 import type { Command } from '@commander-js/extra-typings';
+import { isProblem, type RegistryApi } from '@corral/api';
 import { claimOf, isLaneName, LANE_RULE, placeInLane } from '@corral/primitives';
 import type { LaneMember } from '@corral/registry';
 import { type DefineCommand, notes } from '../../command-line/command-table.js';
-import { UsageError } from '../../command.js';
+import { CommandFailedError, UsageError } from '../../command.js';
 import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { tableOf } from '../../print-lines.js';
@@ -52,6 +53,7 @@ function defineAdd(group: Command): void {
     .action(async (name, services, options) => {
       if (!isLaneName(name)) throw new UsageError(`the lane ${LANE_RULE}`);
       await withRegistry(options, async (registry) => {
+        for (const service of services) await checkServiceExists(registry, service);
         for (const service of services) {
           const instance = placeInLane({ service, id: EXPECTED_PROCESS }, name);
           await registry.registerStatic(claimOf(instance));
@@ -59,6 +61,17 @@ function defineAdd(group: Command): void {
       });
       return show(options, { services }, () => [`added lane ${name} to ${services.join(', ')}`]);
     });
+}
+
+/** With a mistyped name, the service that was meant would fall back to the old code. A grant on `lanes` alone cannot see the service. */
+async function checkServiceExists(registry: RegistryApi, service: string): Promise<void> {
+  const instances = await registry.instances({ service }, { isObserver: true }).catch((error: unknown) => {
+    if (!isProblem(error, 'forbidden')) throw error;
+  });
+  if (instances?.length === 0)
+    throw new CommandFailedError(
+      `service ${service} has no instance; correct the name, or leave out a new service, which has no old code to fall back to`,
+    );
 }
 
 function defineProxy(group: Command): void {
