@@ -55,14 +55,14 @@ async function runWith(flags: RunFlags, urls: readonly string[] | undefined, set
       // The credentials have been read by now. They are deleted from this process's environment, because checks, validators and reload
       // commands inherit it, as the program does.
       if (flags.hideCredentials !== false) for (const name of CREDENTIALS) delete process.env[name];
-      const run = (incarnation?: string, laneFailureCount?: () => number): Promise<number> =>
+      const run = (incarnation?: string, msSincePreview?: () => number): Promise<number> =>
         runProcess({
           ...settings,
           api,
           host,
           incarnation,
           keys,
-          laneFailureCount,
+          msSincePreview,
           logger,
           isCorralLocal: namesOnlyLoopback(flags),
         });

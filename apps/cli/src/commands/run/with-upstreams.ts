@@ -11,7 +11,7 @@ export async function withUpstreams(
   specs: readonly UpstreamSpec[],
   { caller, command, config, incarnation, localCopy: directory, region, timing }: RunSettings,
   { logger, ...connection }: ({ readonly api: RemoteApi } | { readonly client: Client }) & { readonly logger: Logger },
-  run: (incarnation: string, laneFailureCount: () => number) => Promise<number>,
+  run: (incarnation: string, msSincePreview: () => number) => Promise<number>,
 ): Promise<number> {
   const identity = newProcessIdentity({});
   const own = { ...caller, incarnation: incarnation ?? identity.incarnation };
@@ -31,7 +31,7 @@ export async function withUpstreams(
         throw new RunFailedError(`--upstream ${spec.name}: ${messageOf(error)}`);
       });
     }
-    return await run(own.incarnation, () => upstreams.laneFailureCount);
+    return await run(own.incarnation, () => upstreams.previewCalls.msSinceLast);
   } finally {
     await upstreams.close(command === undefined ? timing.stopTimeoutMs : 0);
   }

@@ -139,8 +139,8 @@ export interface RunOptions {
   readonly loadCheck?: Probe | undefined;
   readonly config?: ConfigSpec | undefined;
   readonly metrics?: MetricsSpec | undefined;
-  /** Returns how many of the program's calls in lanes have failed so far. */
-  readonly laneFailureCount?: (() => number) | undefined;
+  /** Returns the time since a preview has last had a part in one of the program's calls. */
+  readonly msSincePreview?: (() => number) | undefined;
   /** Whether the configuration goes into the environment of the process. */
   readonly exportsEnv: boolean;
   /** These rules for variables also apply to dotenv files. */

@@ -5,7 +5,6 @@ import { OTHER_REQUESTS } from '@corral/live-config/internal';
 import { messageOf } from '@corral/primitives';
 import { pauseUnlessAborted, withLimit } from '@corral/timing';
 import { HttpStatusError } from './http-requests.js';
-import { LaneFailures } from './lane-failures.js';
 import type { MetricsSpec, RunOptions } from './options.js';
 import { openRequestsIn, type PageCounts, routesIn, type RouteTotals, sumRoutes } from './request-metrics.js';
 
@@ -18,15 +17,18 @@ const TOLERATED_MS = 10_000;
 const FAILURES_TOLERATED = 10;
 /** Prometheus follows as many. */
 const REDIRECTS_MAX = 10;
+/** A program answers after its call has ended, and may first wait or try something else. */
+const AFTER_PREVIEW_MS = 5000;
 const NO_COUNTS: PageCounts = { served: 0, refused: 0, failed: 0 };
 /** Under these labels, Flask's exporter and others write the path of a request, which may hold an e-mail address. */
 const RAW_PATHS = /^\w*request\w*\{(?:.*,)? *(?:path|url)="/mu;
 const NO_COUNTER = 'the page has no known counter of requests by status; name one with --request-metric';
 const FALLING =
   'its counters keep falling, so only some requests count; let the page show the sum of all worker processes';
+const MIXED = 'its metrics include the requests of a lane, whose outcome may be due to a preview';
 
 export interface ScraperParts {
-  readonly options: Pick<RunOptions, 'check' | 'host' | 'laneFailureCount' | 'logger' | 'timing'>;
+  readonly options: Pick<RunOptions, 'check' | 'host' | 'logger' | 'msSincePreview' | 'timing'>;
   readonly subscription:
     Pick<ConfigSubscriptionHandle, 'countRequest' | 'isAskedForCounts' | 'setCountProblem'> | undefined;
   readonly traffic: TrafficMeter;
@@ -40,7 +42,6 @@ export class RequestScraper {
   readonly #spec: MetricsSpec;
   readonly #parts: ScraperParts;
   readonly #hanging = new HangingRequests();
-  readonly #laneFailures = new LaneFailures();
   readonly #highest = new HighestCounts();
   /** The count of users' requests is absent until the first reading of a process. */
   #requests: UserRequests | undefined;
@@ -48,6 +49,9 @@ export class RequestScraper {
   #url: string;
   #routes: RouteReading = new Map();
   #checkCount = 0;
+  #readAtMs: number | undefined;
+  /** Whether the last reading has been kept from the subscription. */
+  #wasMixed = false;
   #failures: { readonly sinceMs: number; count: number; isLogged?: boolean } | undefined;
   #hasCounted = false;
   #wasLookedAt = false;
@@ -98,17 +102,27 @@ export class RequestScraper {
       if (failures.count < FAILURES_TOLERATED && !isLong) return false;
       // A healthy program whose endpoint has stopped answering must not pass for an idle one. The first failure makes the gate wait.
       const counts = failures.isLogged !== true || failures.count >= FAILURES_TOLERATED;
-      if (isSilent && this.#hasCounted && counts) subscription?.countRequest('failed');
+      if (isSilent && this.#hasCounted && counts && !this.#hasMetPreviewIn(0)) subscription?.countRequest('failed');
       if (failures.isLogged !== true) options.logger('warn', 'failed to read request counts', { error: problem });
       failures.isLogged = true;
     }
-    subscription?.setCountProblem?.(problem && `failed to read ${new URL(this.#spec.url).pathname} (${problem})`);
+    const unread = problem && `failed to read ${new URL(this.#spec.url).pathname} (${problem})`;
+    subscription?.setCountProblem?.(unread ?? (this.#wasMixed ? MIXED : undefined));
     return true;
+  }
+
+  /**
+   * Whether a preview may have had a part in the requests of the last period. The counters do not tell those from the others, so such a
+   * period is evidence neither for a release nor against it.
+   */
+  #hasMetPreviewIn(periodMs: number): boolean {
+    const { msSincePreview } = this.#parts.options;
+    return msSincePreview !== undefined && msSincePreview() <= periodMs + AFTER_PREVIEW_MS;
   }
 
   /** Resolves with why the page gives no counts, if it does not. */
   async #count(signal: AbortSignal): Promise<string | undefined> {
-    const { checkCount, options, subscription, traffic } = this.#parts;
+    const { checkCount, options, traffic } = this.#parts;
     const pages = await this.#read(signal);
     const readings = pages.map((page) => routesIn(page, this.#spec));
     const [first, second, third] = readings.map((routes) => routes && sumRoutes(routes.values()));
@@ -120,8 +134,10 @@ export class RequestScraper {
     // Each page may come from another worker, so all of them show whether the counters fall.
     const counts = [first, second, third].flatMap((page) => (page ? this.#highest.next(page) : [])).at(-1);
     const grown = counts && this.#requests?.since(counts, { checks, scrapes: pages.length });
-    const dueToLanes = this.#laneFailures.next(grown?.failed ?? 0, options.laneFailureCount?.() ?? 0);
-    if (grown !== undefined) grown.failed -= dueToLanes;
+    const nowMs = options.host.clock.nowMs();
+    this.#wasMixed = this.#hasMetPreviewIn(nowMs - (this.#readAtMs ?? nowMs));
+    this.#readAtMs = nowMs;
+    const subscription = this.#wasMixed ? undefined : this.#parts.subscription;
     // A counter that appears later has started at zero, so its first requests count too.
     if (grown === undefined) this.#requests = new UserRequests(counts ?? NO_COUNTS);
     if (counts === undefined) return NO_COUNTER;
@@ -136,7 +152,7 @@ export class RequestScraper {
     if (traffic.isCounting && !this.#wasLookedAt) traffic.restart();
     this.#wasLookedAt = traffic.isCounting;
     const open = this.#spec.metric === undefined ? openRequestsIn(pages.at(-1)!) : 0;
-    if (subscription?.isAskedForCounts !== true) this.#hanging.noteUsual(open);
+    if (!this.#wasMixed && subscription?.isAskedForCounts !== true) this.#hanging.noteUsual(open);
     subscription?.countRequest(
       'failed',
       subscription.isAskedForCounts ? this.#hanging.next(open, grown?.served ?? 0) : 0,

@@ -12,7 +12,7 @@ export interface Route {
   readonly lane?: string | undefined;
   /** Calls `send` with a target, and again with another if no server has acted on the request. */
   call<T>(signal: AbortSignal, send: (target: Target) => Promise<T>, lane?: string): Promise<T>;
-  /** Is told of each call in a lane that has failed, or has got a server's error. */
+  /** Is told of each call in a lane that has failed or has got a server's error, which a preview further on may have caused. */
   readonly onLaneFailure?: () => void;
   /** Resolves when another active has taken over, or the signal aborts. Only a group has this method. */
   untilReplaced?(signal: AbortSignal): Promise<void>;

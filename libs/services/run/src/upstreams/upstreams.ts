@@ -1,10 +1,11 @@
 import type { Active } from '@corral/failover';
-import { type Logger, messageOf } from '@corral/primitives';
-import type { InstancePool } from '@corral/registry';
+import { isLanesService, type Logger, messageOf } from '@corral/primitives';
+import type { CallTarget, InstancePool } from '@corral/registry';
 import { LanePool, outsideLanes, runInLane } from '@corral/registry/internal';
 import { callActive, ownLane, type Ports, RoleHolders } from '@corral/sdk/internal';
 import { type HostClock, limitLog, onAbort, pauseUnlessAborted } from '@corral/timing';
 import type { UpstreamSpec } from '../run/options.js';
+import { PreviewCalls } from './preview-calls.js';
 import type { Route, Target } from './route.js';
 import { UpstreamListener } from './upstream-listener.js';
 
@@ -16,8 +17,7 @@ const POLL_MS = 250;
 
 /** The ports on loopback through which a program calls other services. */
 export class Upstreams {
-  /** How many calls in lanes have failed so far. */
-  laneFailureCount = 0;
+  readonly previewCalls: PreviewCalls;
   readonly #ports: Ports;
   readonly #clock: HostClock;
   readonly #holders: RoleHolders;
@@ -30,6 +30,7 @@ export class Upstreams {
     this.#lane = lane;
     this.#ports = ports;
     this.#clock = ports.connection.clock;
+    this.previewCalls = new PreviewCalls(this.#clock);
     this.#holders = new RoleHolders(ports.coordination, ports.discovery, this.#clock);
     this.#logger = logger;
   }
@@ -57,19 +58,24 @@ export class Upstreams {
     const warn = (error: unknown): void =>
       this.#logger('warn', 'failed to pass on a call', { upstream, error: messageOf(error) });
     const onFailure = limitLog(clock, warn, WARNING_INTERVAL_MS);
+    const onLaneFailure = (): void => this.previewCalls.note();
     if (!isActive) {
       const pool = this.#ports.discovery.pool(name, { portName });
       return {
         lane: this.#lane,
         call: (signal, send, lane = this.#lane) => {
-          const call = (): ReturnType<typeof send> =>
-            pool.call(({ instance, url }) => send(targetOf(url, instance.id)), { signal, timeoutMs: Infinity });
+          const sendTo = ({ instance, url }: CallTarget): ReturnType<typeof send> => {
+            const target = targetOf(url, instance.id);
+            const isPreview = lane !== undefined && isLanesService(instance.service);
+            return isPreview ? this.previewCalls.during(() => send(target)) : send(target);
+          };
+          const call = (): ReturnType<typeof send> => pool.call(sendTo, { signal, timeoutMs: Infinity });
           // The answer of one request may start the next of its connection, which must not inherit its lane.
           return lane === undefined ? outsideLanes(call) : runInLane(lane, call);
         },
         hold: ({ id }, signal, onDrain) => hold(pool, id!, signal, onDrain),
         onFailure,
-        onLaneFailure: () => (this.laneFailureCount += 1),
+        onLaneFailure,
       };
     }
     // The second call begins the watch, so that the active is known if Corral is down by the time of the program's first call.
@@ -89,6 +95,7 @@ export class Upstreams {
         }),
       untilReplaced: (signal) => this.#untilReplaced(name, signal),
       onFailure,
+      onLaneFailure,
     };
   }
 
