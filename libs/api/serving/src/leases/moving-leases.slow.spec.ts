@@ -174,7 +174,7 @@ describe('a platform that is still loading', () => {
   async function startLoading(stage: RegistryStage, hasHeartbeat: boolean) {
     const actor = await stage.actor();
     const neverListed = { [Symbol.asyncIterator]: () => ({ next: () => new Promise(() => undefined) }) };
-    jest.spyOn(actor.registry, 'watchServices').mockReturnValue(neverListed as never);
+    jest.spyOn(actor.registry, 'watchNames').mockReturnValue(neverListed as never);
     const leases = new LeaseKeeper(actor.client, actor.registry, {
       timers: stage.ensemble.timers,
       isAccepting: () => true,
