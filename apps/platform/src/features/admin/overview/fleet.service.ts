@@ -1,5 +1,6 @@
 import type { TimelineEvent } from '@corral/api';
 import { anyGrant, EventLog, type Feature, type Nothing, type Operation, theService } from '@corral/api/internal';
+import { owningServiceOf } from '@corral/primitives';
 import { type ServiceInstance, servingOf } from '@corral/registry';
 import { mayDo, readable } from '@corral/serving';
 import { stateOf } from '@corral/serving/rules';
@@ -44,8 +45,12 @@ export function conditionOf(facts: ServiceFacts, nowMs: number): ServiceConditio
     !isServed &&
     lost + preservedCount === 0 &&
     idle.every(({ cause }) => ['drained', 'stopping'].includes(cause))
-  )
+  ) {
+    // A drained service fails its calls, which shows. Messages only pile up at their broker, which nothing else would show.
+    const isQueuePaused = owningServiceOf(service) !== service && idle.some(({ cause }) => cause === 'drained');
+    if (isQueuePaused) return { service, state: 'degraded', text: 'all are drained, so their messages may wait' };
     return { service, state: 'idle', text: 'drained' };
+  }
   const parts = Object.entries(TROUBLES).flatMap(([trouble, word]) => {
     const found = idle.filter(({ cause, isNew }) => cause === trouble && !(isNew && isServed && cause === 'not-ready'));
     return found.length === 0 ? [] : `${found.length} ${word}${detailsIn(found.map(({ reason }) => reason))}`;

@@ -28,6 +28,15 @@ describe('the condition of a service', () => {
     expect(condition(instances)).toBe('unserved: no healthy instance has a weight');
   });
 
+  it('is a problem if all consumers are drained, but not if they stop', () => {
+    const drained = { ...up, status: 'DRAINING' };
+    const consumers = { service: 'web@consumers' };
+    expect(condition([drained], consumers)).toBe('degraded: all are drained, so their messages may wait');
+    expect(condition([drained, up], consumers)).toBeUndefined();
+    expect(condition([{ ...drained, ownStatus: 'DRAINING' }], consumers)).toBe('idle: drained');
+    expect(condition([drained])).toBe('idle: drained');
+  });
+
   it('tells a stop from a loss', () => {
     expect(condition([], { isStopped: true })).toBe('idle: stopped');
     expect(condition([], { lost: 1, hosts: ['a'] })).toBe('unserved: no instances, 1 lost on a');
