@@ -11,6 +11,7 @@ import { ServiceHttp } from '../http/service-http.js';
 import { afterListen, hasControllerMethod, onTransportServer } from '../microservices/transport-servers.js';
 import { log } from '../nest-logging.js';
 import { ServiceRegistrar } from '../registration/service-registrar.js';
+import { SourceLifeCycle } from '../sources/source-life-cycle.js';
 import { disconnectIfGuest } from '../sources/transports/adapt-transport.js';
 import { WorkSources } from '../sources/work-sources.js';
 import { GracefulShutdown } from './graceful-shutdown.js';
@@ -40,6 +41,7 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
   @Inject(GracefulShutdown) private readonly shutdown!: GracefulShutdown;
   @Inject(ConfigExplorer) private readonly explorer!: ConfigExplorer;
   @Inject(ServiceHttp) private readonly calls!: ServiceHttp;
+  @Inject(SourceLifeCycle) private readonly sourceLifeCycle!: SourceLifeCycle;
   @Inject(WorkSources) private readonly sources!: WorkSources;
 
   constructor(@Inject(ModulesContainer) private readonly modules: ModulesContainer) {
@@ -69,7 +71,7 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
     this.shutdown.onStarted(() => {
       this.#hooks = 'ended';
       this.#restartTimer();
-      return this.sources.open();
+      return this.sourceLifeCycle.open();
     });
   }
 
@@ -97,7 +99,7 @@ export class SettledStart implements OnModuleInit, OnModuleDestroy {
     this.explorer.onModuleInit();
     (this.calls as Partial<ServiceHttp>).onModuleInit?.();
     this.health.serving();
-    void this.sources.open();
+    void this.sourceLifeCycle.open();
     if (hasRolesOrJobs(this.discovery))
       log('warn', 'roles and jobs wait for the hooks of the application', {
         remedy: 'call app.init() or app.listen()',

@@ -10,6 +10,7 @@ import {
 } from '@corral/sdk/internal';
 import { keepTrying } from '@corral/timing';
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleInit } from '@nestjs/common';
+import { CorralApi } from '../connection/corral-api.js';
 import { OPTIONS_IN_FORCE } from '../corral-options.js';
 import { ProcessHealth } from '../lifecycle/process-health.js';
 import { START_WAIT_MS_DEFAULT } from '../lifecycle/slow-start.js';
@@ -23,14 +24,23 @@ const BOOTSTRAP_MS_MAX = 20_000;
 /** An operator may add a missing grant, so a refused registration is tried again after this time. */
 const RETRY_MS = 60_000;
 
+/** A consumer also starts during an outage of Corral, so it waits no longer than this for the list of evacuations. */
+const LIST_MS_MAX = 2000;
+
+/** A registration may be refused, so the queues wait no longer than this for it. */
+const REGISTRATION_MS_MAX = 10_000;
+
 /** Ties the sources of work to the process: to hooks that do not end, and to the instance that operators and evacuations drain. */
 @Injectable()
 export class SourceLifeCycle implements OnModuleInit, OnApplicationBootstrap {
   #cancelTimer: (() => void) | undefined;
   /** The registrar of a process that only consumes. */
   #consumer: Registrar | undefined;
+  /** Whether the queues wait for the registration, which tells whether this host is evacuated. */
+  #awaitsRegistration = false;
   readonly #leaving = new AbortController();
 
+  @Inject(CorralApi) private readonly api!: CorralApi;
   @Inject(Connection) private readonly connection!: Connection;
   @Inject(Discovery) private readonly discovery!: Discovery;
   @Inject(OPTIONS_IN_FORCE) private readonly options!: CorralOptions;
@@ -54,6 +64,18 @@ export class SourceLifeCycle implements OnModuleInit, OnApplicationBootstrap {
     this.#openAfter(BOOTSTRAP_MS_MAX);
   }
 
+  /**
+   * Lets the sources begin after the start hooks. An application registers only after its start, so a queue that waits for that can no
+   * longer fail the start. The queues therefore wait only while some host is evacuated.
+   */
+  async open(): Promise<void> {
+    const { registrar, sources } = this;
+    const willRegister = registrar instanceof ServiceRegistrar && registrar.state !== 'none';
+    const willTakeFromQueue = !sources.isOpen && sources.has('queue') && mayConsume();
+    if (willRegister && willTakeFromQueue && (await this.#isAnyHostEvacuated())) this.#awaitRegistration();
+    await sources.open();
+  }
+
   /** Removes the registration of a process that only consumes. */
   async leave(): Promise<void> {
     this.#leaving.abort();
@@ -74,6 +96,25 @@ export class SourceLifeCycle implements OnModuleInit, OnApplicationBootstrap {
     });
   }
 
+  async #isAnyHostEvacuated(): Promise<boolean> {
+    try {
+      const { evacuations } = await this.api.hosts.evacuations({}, { signal: AbortSignal.timeout(LIST_MS_MAX) });
+      return evacuations.length > 0;
+    } catch {
+      // The registration still drains the instance afterwards.
+      return false;
+    }
+  }
+
+  #awaitRegistration(): void {
+    this.#awaitsRegistration = true;
+    this.#follow();
+    this.connection.clock.background.after(REGISTRATION_MS_MAX, () => {
+      this.#awaitsRegistration = false;
+      this.#follow();
+    });
+  }
+
   #follow(): void {
     if (this.#leaving.signal.aborted) return;
     const { registrar, sources } = this;
@@ -82,7 +123,7 @@ export class SourceLifeCycle implements OnModuleInit, OnApplicationBootstrap {
     // A hybrid application may listen on HTTP long after its start.
     if (registrar.registration !== undefined && this.#consumer?.state === 'registered') void this.#consumer.leave();
     const instance = (registrar.registration ?? this.#consumer?.registration)?.instance;
-    sources.setDrained(instance?.status === 'DRAINING');
+    sources.setDrained(instance === undefined ? this.#awaitsRegistration : instance.status === 'DRAINING');
   }
 
   #registerConsumer(): Registrar {

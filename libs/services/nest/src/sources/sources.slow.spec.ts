@@ -11,6 +11,7 @@ import { Registry } from '@corral/registry';
 import { TestCorral } from '../../testing/index.js';
 import { CorralApi } from '../connection/corral-api.js';
 import { GracefulShutdown } from '../lifecycle/graceful-shutdown.js';
+import { ServiceRegistrar } from '../registration/service-registrar.js';
 import { SourceLifeCycle } from './source-life-cycle.js';
 import { WorkSources } from './work-sources.js';
 
@@ -280,6 +281,24 @@ it('a process that only consumes is a service of its own, and takes nothing whil
   expect(steps).toEqual(['hold', 'begin', 'stop', 'idle', 'handled', 'begin']);
   await worker.close();
   expect(await registry.instances('mailer@consumers')).toEqual([]);
+});
+
+it.each([
+  ['its own host', true],
+  ['another host', false],
+])('a consumer that starts during an evacuation of %s begins only if it may stay', async (_name, isOwn) => {
+  jest.replaceProperty(process, 'env', { ...process.env, CORRAL_HOST_NAME: 'one' });
+  const imports = [corral.module({ registerService: { name: 'mailer' } })];
+  const root = { module: class Root {}, imports, providers: [outbox] };
+  const worker = await NestFactory.create(root, new FastifyAdapter(), { logger: false });
+  app = worker;
+  const { hosts } = worker.get(CorralApi);
+  const host = isOwn ? 'one' : 'two';
+  await hosts.evacuate({ host, force: true });
+  await worker.listen(0, '127.0.0.1');
+  await worker.get(ServiceRegistrar).whenRegistered;
+  await corral.settle();
+  expect(steps).toEqual(isOwn ? ['hold'] : ['hold', 'begin']);
 });
 
 it('a worker of BullMQ runs only between the hooks, and its class stays as it was', async () => {
