@@ -1,4 +1,5 @@
 import { Route, Switch } from 'wouter';
+import { nameInPath } from '../../common/ui/name-in-path.js';
 import { FailoverPage } from './failover-page.js';
 import { GroupPage } from './group-page.js';
 
@@ -6,7 +7,7 @@ import { GroupPage } from './group-page.js';
 export default function FailoverPages(): React.JSX.Element {
   return (
     <Switch>
-      <Route path="/:group">{({ group }) => <GroupPage key={group} group={group} />}</Route>
+      <Route path="/:group">{({ group }) => <GroupPage key={group} group={nameInPath(group)} />}</Route>
       <Route>
         <FailoverPage />
       </Route>

@@ -1,4 +1,5 @@
 import { Route, Switch } from 'wouter';
+import { nameInPath } from '../../common/ui/name-in-path.js';
 import { HostPage } from './host-page.js';
 import { HostsPage } from './hosts-page.js';
 
@@ -6,8 +7,7 @@ import { HostsPage } from './hosts-page.js';
 export default function HostsPages(): React.JSX.Element {
   return (
     <Switch>
-      {/* The router leaves the colons of an IPv6 address encoded. */}
-      <Route path="/:host">{({ host }) => <HostPage key={host} host={host.replaceAll('%3A', ':')} />}</Route>
+      <Route path="/:host">{({ host }) => <HostPage key={host} host={nameInPath(host)} />}</Route>
       <Route>
         <HostsPage />
       </Route>

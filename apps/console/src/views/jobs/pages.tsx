@@ -7,6 +7,7 @@ import { Ago } from '../../common/ui/ago.js';
 import { Dot } from '../../common/ui/dot.js';
 import { openForm } from '../../common/ui/form.js';
 import { RowButton, RowLink } from '../../common/ui/link.js';
+import { nameInPath } from '../../common/ui/name-in-path.js';
 import { Page } from '../../common/ui/page.js';
 import { ProblemNotice } from '../../common/ui/problem-notice.js';
 import { describeTime } from '../../common/ui/time.js';
@@ -203,7 +204,7 @@ function JobsPage({ name }: { readonly name: string | undefined }): React.JSX.El
   );
 }
 
-/** `/jobs` and `/jobs/{name}`. The router leaves the colons of a name encoded. */
+/** `/jobs` and `/jobs/{name}`. */
 export default function JobsPages(): React.JSX.Element {
-  return <Route path="/:job?">{({ job }) => <JobsPage key={job} name={job?.replaceAll('%3A', ':')} />}</Route>;
+  return <Route path="/:job?">{({ job }) => <JobsPage key={job} name={job && nameInPath(job)} />}</Route>;
 }

@@ -1,4 +1,5 @@
 import { Route, Switch } from 'wouter';
+import { nameInPath } from '../../common/ui/name-in-path.js';
 import { ServicePage } from './service-page.js';
 import { ServicesPage } from './services-page.js';
 
@@ -6,7 +7,7 @@ import { ServicesPage } from './services-page.js';
 export default function ServicesPages(): React.JSX.Element {
   return (
     <Switch>
-      <Route path="/:service">{({ service }) => <ServicePage key={service} service={service} />}</Route>
+      <Route path="/:service">{({ service }) => <ServicePage key={service} service={nameInPath(service)} />}</Route>
       <Route>
         <ServicesPage />
       </Route>

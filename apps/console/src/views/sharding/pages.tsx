@@ -1,4 +1,5 @@
 import { Route, Switch } from 'wouter';
+import { nameInPath } from '../../common/ui/name-in-path.js';
 import { GroupPage } from './group-page.js';
 import { GroupsPage } from './groups-page.js';
 
@@ -6,7 +7,7 @@ import { GroupsPage } from './groups-page.js';
 export default function ShardingPages(): React.JSX.Element {
   return (
     <Switch>
-      <Route path="/:group">{({ group }) => <GroupPage key={group} group={group} />}</Route>
+      <Route path="/:group">{({ group }) => <GroupPage key={group} group={nameInPath(group)} />}</Route>
       <Route>
         <GroupsPage />
       </Route>
