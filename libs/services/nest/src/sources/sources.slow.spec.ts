@@ -301,7 +301,7 @@ it.each([
   expect(steps).toEqual(isOwn ? ['hold'] : ['hold', 'begin']);
 });
 
-it('a worker of BullMQ runs only between the hooks, and its class stays as it was', async () => {
+it('a worker of BullMQ runs only between the hooks, waits for no rate limit at the end, and keeps its class', async () => {
   class Worker {
     #isRunning = false;
     constructor(readonly processFn: () => void) {
@@ -312,8 +312,17 @@ it('a worker of BullMQ runs only between the hooks, and its class stays as it wa
       note('run');
     }
     isRunning = (): boolean => this.#isRunning;
-    isPaused = (): boolean => false;
-    pause = (): Promise<void> => delay(50).then(() => note('finished'));
+    #isPaused = false;
+    isPaused = (): boolean => this.#isPaused;
+    readonly abortDelayController = new AbortController();
+    waitForRateLimit = async (): Promise<void> => note('waits for a rate limit');
+    async pause(): Promise<void> {
+      this.#isPaused = true;
+      await delay(50);
+      if (!this.abortDelayController.signal.aborted) note('waits for a rate limit');
+      await this.waitForRateLimit();
+      note('finished');
+    }
     resume(): void {}
   }
   const before = Object.getOwnPropertyDescriptors(Worker.prototype);

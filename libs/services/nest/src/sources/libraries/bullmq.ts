@@ -10,6 +10,9 @@ interface Worker {
   run(): Promise<void>;
   /** Resolves when the active jobs of this worker have ended. */
   pause(): Promise<void>;
+  /** These two belong to the wait for a rate limit. Without them a pause only takes longer, so they may be missing. */
+  waitForRateLimit?: () => Promise<void>;
+  readonly abortDelayController?: AbortController | null;
   resume(): unknown;
   isPaused(): boolean;
   isRunning(): boolean;
@@ -90,6 +93,8 @@ function adopt(given: Worker, sources: WorkSources): void {
         return waitingRun.ended;
       };
       worker.processFn = (...args) => handleJob(sources, `queue ${worker.name}`, () => process(...args));
+      const waitForRateLimit = worker.waitForRateLimit?.bind(worker);
+      worker.waitForRateLimit = async () => (worker.isPaused() ? undefined : waitForRateLimit?.());
     },
     begin: () => {
       isTaking = true;
@@ -100,7 +105,11 @@ function adopt(given: Worker, sources: WorkSources): void {
     stop: () => {
       isTaking = false;
       isPausedByCorral = worker.isRunning() && !worker.isPaused();
-      return isPausedByCorral ? worker.pause() : undefined;
+      if (!isPausedByCorral) return undefined;
+      const paused = worker.pause();
+      // Unlike `close`, `pause` would wait until a rate limit has passed, which can take longer than a shutdown has.
+      worker.abortDelayController?.abort();
+      return paused;
     },
   });
 }
