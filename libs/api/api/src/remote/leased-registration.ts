@@ -1,4 +1,4 @@
-import { Listeners } from '@corral/primitives';
+import { isLanesService, Listeners } from '@corral/primitives';
 import type { CheckReport, ServiceInstance } from '@corral/registry';
 import { unlessAborted } from '@corral/timing';
 import { validateInput } from '../contract/input/validate-input.js';
@@ -11,6 +11,7 @@ import { type LeaseOperations, type LeaseRef, LEASES } from '../contract/registr
 import { type RegisterOptions, type Registration, REGISTRY } from '../contract/registry/registry.js';
 import type { LeaseView } from '../contract/registry/responses.js';
 import type { Connection } from './connection.js';
+import { checkPlatformHasLanes } from './lane-support.js';
 import type { LeaseHolder } from './link/link-parts.js';
 import { Link } from './link/link.js';
 import { reportTraffic } from './report-traffic.js';
@@ -161,6 +162,7 @@ export class LeasedRegistration implements Registration {
       idempotent,
       timeoutMs: options.timeoutMs ?? (idempotent ? REGISTER_MS_MAX : undefined),
     };
+    if (isLanesService(this.#service)) await checkPlatformHasLanes(this.#connection, limit);
     this.#isUnanswered = true;
     this.#setView(await this.#leases.register({ ...this.#fields, service: this.#service }, limit));
     this.#isUnanswered = false;

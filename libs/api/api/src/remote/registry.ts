@@ -1,3 +1,4 @@
+import { isLanesService } from '@corral/primitives';
 import type { ServiceInstance, ServiceUpdate } from '@corral/registry';
 import { CALLER_HEADER } from '../contract/registry/caller-progress.js';
 import { RegisterDto, WatchFilterDto } from '../contract/registry/inputs.js';
@@ -5,6 +6,7 @@ import { INSTANCES } from '../contract/registry/instances.js';
 import { fieldsAbout, REGISTRY, type RegistryApi, type ServiceRef } from '../contract/registry/registry.js';
 import type { InstanceChanges, InstanceList } from '../contract/registry/responses.js';
 import type { Connection, Watched } from './connection.js';
+import { checkPlatformHasLanes } from './lane-support.js';
 import { LeasedRegistration } from './leased-registration.js';
 import { watchOnLink } from './link/watch-on-link.js';
 import { remoteOperations } from './operations.js';
@@ -16,8 +18,14 @@ const OBSERVER = { headers: { [CALLER_HEADER]: 'kind=observer' } };
 
 export function remoteRegistry(connection: Connection): RegistryApi {
   const instances = routesOf(connection, INSTANCES);
+  const operations = remoteOperations(connection, REGISTRY);
   return {
-    ...remoteOperations(connection, REGISTRY),
+    ...operations,
+    registerStatic: async (request, options = {}) => {
+      // The name has not been validated yet.
+      if (isLanesService(String(request.service))) await checkPlatformHasLanes(connection, options);
+      return operations.registerStatic(request, options);
+    },
     instances: async (request, { isObserver, ...options } = {}): Promise<readonly ServiceInstance[]> =>
       (await instances.list(selectionOf(request), { ...options, ...(isObserver && OBSERVER) })).instances,
     async *watch(request, { progress, isOnLink = progress !== undefined, ...options } = {}) {
