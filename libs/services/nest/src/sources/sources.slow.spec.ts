@@ -341,3 +341,26 @@ it('a worker of BullMQ runs only between the hooks, waits for no rate limit at t
   expect(steps).toEqual(['open', 'run', 'finished', 'closed']);
   expect(Object.getOwnPropertyDescriptors(Worker.prototype)).toEqual(before);
 });
+
+it('a queue of Bull reconnects after a drain during which Redis was down', async () => {
+  const bclient = { status: 'ready', connect: async () => note('connect') };
+  const queue = Object.assign(new EventEmitter(), {
+    bclient,
+    process: () => undefined,
+    start: async () => note('start'),
+    pause: async () => {
+      bclient.status = 'end';
+      note('pause');
+    },
+    resume: async () => note('resume'),
+  });
+  const worker = await create({ provide: 'BullQueue_mails', inject: [CorralApi], useFactory: () => queue });
+  const started = queue.start();
+  await worker.init();
+  await started;
+  worker.get(WorkSources).setDrained(true);
+  while (!steps.includes('pause')) await delay(10);
+  worker.get(WorkSources).setDrained(false);
+  while (!steps.includes('resume')) await delay(10);
+  expect(steps).toEqual(['open', 'start', 'pause', 'connect', 'resume']);
+});

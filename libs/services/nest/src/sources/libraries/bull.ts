@@ -8,6 +8,8 @@ interface Queue {
   readonly name: string;
   /** It is set during a pause of this process. */
   readonly paused?: unknown;
+  /** The connection that waits for jobs. It is opened when it is first read. */
+  readonly bclient: { readonly status: string; connect(): Promise<void> };
   /** `process` calls this method once it has connected, and so never within the queue's factory. */
   start(...args: unknown[]): Promise<unknown>;
   /** Resolves when the active jobs of this process have ended. */
@@ -33,6 +35,7 @@ export function bull(modules: ModulesContainer, sources: WorkSources): void {
 function adopt(queue: Queue, sources: WorkSources): () => Promise<void> {
   const waiting: (() => void)[] = [];
   let isTaking = false;
+  let hasStopped = false;
   /** A pause of the application's own outlasts a drain. */
   let isPausedByCorral = false;
   // Bull reports a failed job itself.
@@ -42,10 +45,13 @@ function adopt(queue: Queue, sources: WorkSources): () => Promise<void> {
     begin: async () => {
       isTaking = true;
       for (const release of waiting.splice(0)) release();
+      // A pause while Redis is down ends that connection for good. If this attempt fails, the connection repeats it by itself.
+      if (hasStopped && queue.bclient.status === 'end') queue.bclient.connect().catch(() => undefined);
       if (isPausedByCorral) await queue.resume(true);
     },
     stop: () => {
       isTaking = false;
+      hasStopped = true;
       isPausedByCorral = !queue.paused;
       return queue.pause(true);
     },
