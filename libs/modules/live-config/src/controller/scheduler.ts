@@ -80,6 +80,8 @@ export class Scheduler {
       byScope.set(scope, [...(byScope.get(scope) ?? []), entry]);
     }
     await inBatches([...byScope.values()], (own) => this.#visitInOrder(own, signal));
+    // Most clusters have nothing scheduled most of the time, and must not pay for a read each second.
+    if (entries.length === 0) await this.#in.timed.awaitEntry(signal);
   }
 
   /** A change does not overtake an earlier one of its scope, because that would then overwrite it. */

@@ -3,7 +3,7 @@
  * namespaces. A proposal and its entry always change in one transaction, which is conditional on the proposal's version. A release that
  * carries these writes therefore happens once, whichever platforms try it.
  */
-import { type MultiOperation, ops } from '@corral/client';
+import { type Client, type MultiOperation, ops } from '@corral/client';
 import { decodeRecord, encodeRecord } from '@corral/primitives';
 import { sha256 } from '../../records/content.js';
 import { indexEntryOf, schedulePath, scopeOfIndexEntry } from '../../records/paths.js';
@@ -100,6 +100,13 @@ export class TimedProposals {
   async entries(signal: AbortSignal | undefined): Promise<IndexEntry[]> {
     const names = await childrenOf(this.#client, this.#index, signal);
     return names.flatMap((name) => entryOf(name) ?? []).sort((a, b) => a.atMs - b.atMs);
+  }
+
+  /** Resolves when the index has an entry. */
+  async awaitEntry(signal: AbortSignal): Promise<void> {
+    // Only a platform waits, and it has a whole client.
+    for await (const list of (this.#client as Client).watchChildren(this.#index, { signal }))
+      if (list !== undefined && list.children.length > 0) return;
   }
 
   /** Returns `undefined` if the entry no longer describes a proposal. */
