@@ -41,6 +41,8 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   'corral health 127.0.0.1:8180 127.0.0.1:8181': 'apps/cli/src/commands/monitoring/health.spec.ts',
   'corral init --production shop --members zk1.shop,zk2.shop,zk3.shop': 'test/system/e2e/production.spec.ts',
   'corral init --production try-out': 'test/system/e2e/production.spec.ts',
+  'corral lane add pr-42 pricing': 'test/system/e2e/lanes',
+  'corral lane proxy pr-42 gateway': 'test/system/e2e/lanes',
   'corral members add "4=zk4:2888:3888;2181"': 'test/system/apache/ensemble/reconfig.spec.ts',
   'corral members lead 2': 'test/system/apache/ensemble/reconfig.spec.ts',
   'corral members promote 4': 'test/system/apache/ensemble/reconfig.spec.ts',
