@@ -76,6 +76,11 @@ export class PoolCaller implements LocalCaller {
 
   succeeded(): void {
     this.#failureCount = 0;
+    this.withdrawFailing();
+  }
+
+  /** Takes the report back until the next failure. */
+  withdrawFailing(): void {
     if (this.failingUntilMs === undefined) return;
     this.failingUntilMs = undefined;
     this.onEvidence?.();

@@ -91,6 +91,8 @@ export class ViewPool implements InstancePool {
     this.#mayEjectAll = options.ejection !== false && options.ejection?.shareMax === 1;
     this.#stopListening = this.onChange(() => {
       this.#isOutdated = true;
+      // The failures say nothing about an instance that has come since, and a quiet caller may not try it for a long time.
+      if (caller.failingUntilMs !== undefined && this.#hasUntriedInstance()) caller.withdrawFailing();
     });
   }
 
@@ -183,6 +185,10 @@ export class ViewPool implements InstancePool {
       if (isHeld) this.#caller.ended(id);
       isHeld = false;
     };
+  }
+
+  #hasUntriedInstance(): boolean {
+    return this.instances.some((instance) => isServing(instance) && !this.#byId.has(instance.id));
   }
 
   #noInstance(): NoInstanceError {
