@@ -19,6 +19,13 @@ export function scheduleSuite(stage: InterfaceStage): void {
       expect(await config('get timed/web')).toMatch(/level: info\s+sale: false/u);
     });
 
+    it('names a mistyped scope, with or without a time', async () => {
+      for (const time of [[], ['--at', soon()]]) {
+        const { stderr } = await stage.corral(['config', 'set', 'timed/_web', 'a=1', ...time], stage.as('ada'));
+        expect(stderr).toMatch(/^corral: application must begin with a letter/u);
+      }
+    });
+
     it('waits for its approval, and shows its failure on the overview until it is dismissed', async () => {
       const api = stage.http(stage.platform.url, tokenOf('root'));
       const problems = async () => JSON.stringify((await api.send('GET', '/v1/overview/problems')).body);

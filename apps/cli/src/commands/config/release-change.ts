@@ -45,10 +45,11 @@ export function requestOf(scope: string, flags: ChangeFlags, change: Partial<Req
 
 /** Publishes, plans or schedules a change, and prints the outcome. */
 export async function releaseChange(scope: string, flags: ChangeFlags, change: Partial<Request>): Promise<void> {
-  const request = requestOf(scope, flags, change);
+  // `withStore` reports the library's errors, so the scope and the stages are parsed inside it.
+  const request = (): Request => requestOf(scope, flags, change);
   const atMs = flags.at === undefined ? undefined : await dueTimeOf(flags.at, flags);
   if (atMs !== undefined && flags.dryRun !== true) return schedule(flags, request, atMs);
-  const result = await withStore(flags, (store) => publishOrPlan(store, flags, request));
+  const result = await withStore(flags, (store) => publishOrPlan(store, flags, request()));
   await printRelease(flags, scope, result);
 }
 
@@ -58,8 +59,11 @@ async function dueTimeOf(text: string, flags: StoreOptions): Promise<number> {
   return confirmedDueTime(text, hostOf(flags).clock.wallClockMs());
 }
 
-async function schedule(flags: ChangeFlags, { emergency: _none, ...request }: Request, atMs: number): Promise<void> {
-  const change = await withStore(flags, (store) => store.schedule({ ...request, atMs }));
+async function schedule(flags: ChangeFlags, request: () => Request, atMs: number): Promise<void> {
+  const change = await withStore(flags, (store) => {
+    const { emergency: _none, ...ordinary } = request();
+    return store.schedule({ ...ordinary, atMs });
+  });
   await show(flags, change, () => scheduledLines(change));
   if (change.status !== 'pending') return;
   const approving = `corral config approve ${change.scope.namespace} ${change.id}${targetFlagOf(flags)}`;
