@@ -134,7 +134,11 @@ async function untilStoresMore(consumer: TestProcess): Promise<void> {
 }
 
 /** Ends the load. Every handler that has begun must have ended with an open database, and a backlog must have lost nothing. */
-async function expectNoLoss({ hasBacklog }: Source, producer: TestProcess, ...consumers: TestProcess[]): Promise<void> {
+async function expectNoLoss(
+  { broker, hasBacklog }: Source,
+  producer: TestProcess,
+  ...consumers: TestProcess[]
+): Promise<void> {
   producer.signal('SIGUSR2');
   await producer.untilOutput(/^all are sent$/m);
   const missing = async (): Promise<string[]> => {
@@ -143,8 +147,10 @@ async function expectNoLoss({ hasBacklog }: Source, producer: TestProcess, ...co
     return expected.filter((id) => !stored.has(id));
   };
   await until('every message is stored', missing, ({ length }) => length === 0);
+  // The producer keeps sending over its socket during the drain, so that ends with this warning. The shutdown then waits for the messages.
+  const isExpected = (line: string): boolean => broker === undefined && line.includes('the instance is busy');
   const complaints = printed(/^(lost.*|.*(?:WARN|ERROR) \[Corral.*)/gm, ...consumers);
-  expect(complaints).toEqual([]);
+  expect(complaints.filter((line) => !isExpected(line))).toEqual([]);
 }
 
 /** Starts a replica whose hook fails, and a guest, while messages wait. Neither may take one. */
