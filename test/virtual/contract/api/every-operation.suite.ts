@@ -1,6 +1,7 @@
 /** Every operation of the tables in `libs/api/api`, in each way. Each outcome is read back through the other platform. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { subscribe } from '@corral/live-config';
+import { claimOf, placeInLane } from '@corral/primitives';
 import type { Body } from '../support/http-api.js';
 import { ApiStage, outcomeOf, WAYS } from './api-stage.js';
 import { GRPC_CALLS, OPERATIONS, overHttp, type Send } from './wire.js';
@@ -166,6 +167,28 @@ describe.each(WAYS)('every operation, %s', (way) => {
     expect(await kindOf('config.removeSubscriber', { ...scope, name: 'web-40' })).toBe('not-found');
   });
 
+  it('releases a scheduled change when it is due, and never a cancelled one', async () => {
+    const scope = { namespace, application: 'later' };
+    const request = (content: string) => ({
+      ...scope,
+      changes: main(content),
+      atMs: stage.clock.wallClockMs() + 30_000,
+    });
+    await call('config.publish', { ...scope, changes: main('n: 1') });
+    // A platform must be able to check the rights of the author again, which it cannot do for a direct connection.
+    if (way === 'direct') expect(await kindOf('config.schedule', request('n: 2'))).toBe('forbidden');
+    const schedule = (content: string) => (way === 'direct' ? stored : call)('config.schedule', request(content));
+
+    const { id } = await schedule('n: 2');
+    expect(await call('config.cancelScheduled', { ...scope, id })).toMatchObject({ status: 'cancelled' });
+    await schedule('n: 3');
+    expect(await stored('config.document', { ...scope, name: 'main' })).toMatchObject({ content: 'n: 1' });
+    await stage.sleep(35_000);
+    expect(await stored('config.document', { ...scope, name: 'main' })).toMatchObject({ content: 'n: 3' });
+    const { changes } = await call('config.scheduledChanges', scope);
+    expect(changes.map(({ status }: { status: string }) => status).sort()).toEqual(['cancelled', 'released']);
+  });
+
   it('requires a second identity under a policy', async () => {
     await call('config.setPolicy', { namespace, requireApproval: true });
     await call('config.changePolicy', { namespace, rules: { environmentKeys: ['db'], watchMs: 60_000 } });
@@ -238,6 +261,17 @@ describe.each(WAYS)('every operation, %s', (way) => {
         ['registered static', 'drained', 'deregistered static'].map((verb) => `team: ${verb} instance primary one`),
       ),
     );
+  });
+
+  it('lists and removes a lane', async () => {
+    const preview = placeInLane({ service: 'shop-web', id: 'a' }, 'pr-1');
+    await call('registry.registerStatic', claimOf(preview));
+    expect(await call('registry.lanes')).toMatchObject({
+      members: [{ lane: 'pr-1', service: 'shop-web', id: 'a', state: 'missing' }],
+    });
+    expect(await call('registry.removeLane', { lane: 'pr-1' })).toEqual({ services: ['shop-web'] });
+    expect(await stored('registry.lanes', {})).toEqual({ members: [] });
+    expect(await call('registry.removeLane', { lane: 'pr-1' })).toEqual({ services: [] });
   });
 
   it('pauses a failover group, switches it over, and confirms fencing', async () => {
