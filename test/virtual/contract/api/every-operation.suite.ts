@@ -3,12 +3,53 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { subscribe } from '@corral/live-config';
 import { claimOf, placeInLane } from '@corral/primitives';
 import type { Body } from '../support/http-api.js';
-import { ApiStage, outcomeOf, WAYS } from './api-stage.js';
+import { ApiStage, outcomeOf, type Way, WAYS } from './api-stage.js';
 import { GRPC_CALLS, OPERATIONS, overHttp, type Send } from './wire.js';
 
 const namespace = 'shop';
 const cart = { namespace, application: 'cart' };
 const main = (content: string) => [{ name: 'main', format: 'yaml', content }];
+
+interface Calls {
+  way: Way;
+  stage: ApiStage;
+  call: (name: string, request?: object) => Promise<Body>;
+  kindOf: (name: string, request: object) => Promise<string | undefined>;
+  stored: Send;
+}
+
+async function checkSchedule({ call, kindOf, stage, stored, way }: Calls) {
+  const scope = { namespace, application: 'later' };
+  const request = (content: string) => ({
+    ...scope,
+    changes: main(content),
+    atMs: stage.clock.wallClockMs() + 30_000,
+  });
+  await call('config.publish', { ...scope, changes: main('n: 1') });
+  // A platform must be able to check the rights of the author again, which it cannot do for a direct connection.
+  if (way === 'direct') expect(await kindOf('config.schedule', request('n: 2'))).toBe('forbidden');
+  const schedule = (content: string) => (way === 'direct' ? stored : call)('config.schedule', request(content));
+
+  const { id } = await schedule('n: 2');
+  expect(await call('config.cancelScheduled', { ...scope, id })).toMatchObject({ status: 'cancelled' });
+  await schedule('n: 3');
+  expect(await stored('config.document', { ...scope, name: 'main' })).toMatchObject({ content: 'n: 1' });
+  await stage.sleep(35_000);
+  expect(await stored('config.document', { ...scope, name: 'main' })).toMatchObject({ content: 'n: 3' });
+  const changes = (await call('config.scheduledChanges', scope)).changes as { status: string }[];
+  expect(changes.map(({ status }) => status).sort()).toEqual(['cancelled', 'released']);
+}
+
+async function checkLane({ call, stored }: Calls) {
+  const preview = placeInLane({ service: 'shop-web', id: 'a' }, 'pr-1');
+  await call('registry.registerStatic', claimOf(preview));
+  expect(await call('registry.lanes')).toMatchObject({
+    members: [{ lane: 'pr-1', service: 'shop-web', id: 'a', state: 'missing' }],
+  });
+  expect(await call('registry.removeLane', { lane: 'pr-1' })).toEqual({ services: ['shop-web'] });
+  expect(await stored('registry.lanes', {})).toEqual({ members: [] });
+  expect(await call('registry.removeLane', { lane: 'pr-1' })).toEqual({ services: [] });
+}
 
 describe.each(WAYS)('every operation, %s', (way) => {
   let stage: ApiStage;
@@ -27,6 +68,7 @@ describe.each(WAYS)('every operation, %s', (way) => {
     ((await outcomeOf(call(name, request))) as { kind?: string }).kind;
   const other = () => stage.http(stage.platforms[1]!.url, 'team');
   const stored: Send = (name, request) => overHttp(other())(name, request);
+  const calls = (): Calls => ({ way, stage, call, kindOf, stored });
   const get = async (path: string): Promise<Body> => (await other().get(`/v1/${path}`)).body;
   const journal = async (name: string) =>
     ((await get('changes?limit=100')).changes as Record<string, string>[])
@@ -167,27 +209,7 @@ describe.each(WAYS)('every operation, %s', (way) => {
     expect(await kindOf('config.removeSubscriber', { ...scope, name: 'web-40' })).toBe('not-found');
   });
 
-  it('releases a scheduled change when it is due, and never a cancelled one', async () => {
-    const scope = { namespace, application: 'later' };
-    const request = (content: string) => ({
-      ...scope,
-      changes: main(content),
-      atMs: stage.clock.wallClockMs() + 30_000,
-    });
-    await call('config.publish', { ...scope, changes: main('n: 1') });
-    // A platform must be able to check the rights of the author again, which it cannot do for a direct connection.
-    if (way === 'direct') expect(await kindOf('config.schedule', request('n: 2'))).toBe('forbidden');
-    const schedule = (content: string) => (way === 'direct' ? stored : call)('config.schedule', request(content));
-
-    const { id } = await schedule('n: 2');
-    expect(await call('config.cancelScheduled', { ...scope, id })).toMatchObject({ status: 'cancelled' });
-    await schedule('n: 3');
-    expect(await stored('config.document', { ...scope, name: 'main' })).toMatchObject({ content: 'n: 1' });
-    await stage.sleep(35_000);
-    expect(await stored('config.document', { ...scope, name: 'main' })).toMatchObject({ content: 'n: 3' });
-    const { changes } = await call('config.scheduledChanges', scope);
-    expect(changes.map(({ status }: { status: string }) => status).sort()).toEqual(['cancelled', 'released']);
-  });
+  it('releases a scheduled change when it is due, and never a cancelled one', () => checkSchedule(calls()));
 
   it('requires a second identity under a policy', async () => {
     await call('config.setPolicy', { namespace, requireApproval: true });
@@ -263,16 +285,7 @@ describe.each(WAYS)('every operation, %s', (way) => {
     );
   });
 
-  it('lists and removes a lane', async () => {
-    const preview = placeInLane({ service: 'shop-web', id: 'a' }, 'pr-1');
-    await call('registry.registerStatic', claimOf(preview));
-    expect(await call('registry.lanes')).toMatchObject({
-      members: [{ lane: 'pr-1', service: 'shop-web', id: 'a', state: 'missing' }],
-    });
-    expect(await call('registry.removeLane', { lane: 'pr-1' })).toEqual({ services: ['shop-web'] });
-    expect(await stored('registry.lanes', {})).toEqual({ members: [] });
-    expect(await call('registry.removeLane', { lane: 'pr-1' })).toEqual({ services: [] });
-  });
+  it('lists and removes a lane', () => checkLane(calls()));
 
   it('pauses a failover group, switches it over, and confirms fencing', async () => {
     const group = { group: 'shop-db' };

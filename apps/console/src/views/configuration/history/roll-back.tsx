@@ -87,6 +87,16 @@ async function rollBack(
   return releaseOrPropose(call('post', `${APPLICATION}/releases/{release}/rollback`, { path, body }));
 }
 
+function submitLabel(plan: { requiresApproval?: boolean; undoneEmergencies?: unknown } | undefined): string {
+  if (plan?.requiresApproval === true) return 'Request approval';
+  return plan?.undoneEmergencies === undefined ? 'Roll back' : 'Undo the emergency';
+}
+
+const describeRollback = (outcome: Outcome, release: number): string =>
+  outcome === 'proposed' || outcome.release?.staged === true || outcome.isUnchanged === true
+    ? describeOutcome(outcome)
+    : `The values of release ${release} are in force. To go further back, choose a release under History`;
+
 function RollBackForm({
   scope,
   release,
@@ -111,23 +121,14 @@ function RollBackForm({
       return rollBack({ scope, release, current }, { comment, isEmergency, force, withSecrets });
     },
     {
-      done: (outcome) =>
-        outcome === 'proposed' || outcome.release?.staged === true || outcome.isUnchanged === true
-          ? describeOutcome(outcome)
-          : `The values of release ${release} are in force. To go further back, choose a release under History`,
+      done: (outcome) => describeRollback(outcome, release),
       onDone,
       showsProblem: true,
     },
   );
   return (
     <Form
-      submit={
-        planned.data?.requiresApproval
-          ? 'Request approval'
-          : planned.data?.undoneEmergencies
-            ? 'Undo the emergency'
-            : 'Roll back'
-      }
+      submit={submitLabel(planned.data)}
       onSubmit={() => run(undefined)}
       isRunning={isRunning}
       problem={problem ?? planned.problem}
