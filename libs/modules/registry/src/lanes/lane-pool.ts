@@ -150,7 +150,8 @@ export class LanePool implements InstancePool {
   /** Returns `undefined` if the lane has no claim on the service. */
   #shareOf(lane: string): LaneShare | undefined {
     if (this.#hidden === undefined) return undefined;
-    const [entries, claims] = [this.#hidden.calls.instances, this.#hidden.claims.instances];
+    const entries = this.#hidden.calls.instances;
+    const claims = this.#hidden.claims.instances;
     if (this.#shares?.of[0] !== entries || this.#shares.of[1] !== claims)
       this.#shares = { of: [entries, claims], byLane: divideByLane(entries, claims) };
     return this.#shares.byLane.get(lane);

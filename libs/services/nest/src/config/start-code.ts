@@ -74,7 +74,8 @@ const inheritance = createHook({
 /** Only the hooks of V8 pass the promises themselves. `parent` is the promise that the running code waits for. */
 const promiseCallbacks = {
   init(_promise: object, parent: object | undefined): void {
-    const [own, joined] = [currentScope(), (parent as Resource | undefined)?.[SCOPE]];
+    const own = currentScope();
+    const joined = (parent as Resource | undefined)?.[SCOPE];
     if (joined instanceof Scope && own instanceof Scope && own !== joined && own.isAwaited) joined.isJoined = true;
   },
   settled(promise: object): void {

@@ -8,9 +8,9 @@ import { stagesOf } from './stages.js';
 export interface Pace {
   /** The name of a strategy, or `_all` or `_gradual`, which no strategy can be called. */
   readonly kind: string;
-  /** Of each stage: `10, 50`. */
+  /** The share of the instances in each stage, such as `10, 50`. */
   readonly percents: string;
-  /** Of each stage. */
+  /** How long each stage lasts. */
   readonly minutes: number;
   /** A person promotes each stage. */
   readonly isManual: boolean;

@@ -56,7 +56,8 @@ function diffDocument(
 ): DocumentDiff | undefined {
   const { name, profile } = (after ?? before)!;
   if (before?.content === after?.content && before?.format === after?.format) return undefined;
-  const [old, fresh] = [valuesIn(before), valuesIn(after)];
+  const old = valuesIn(before);
+  const fresh = valuesIn(after);
   const values = diffValues(leavesIn(old), leavesIn(fresh));
   return {
     ...(profile === undefined ? {} : { profile }),

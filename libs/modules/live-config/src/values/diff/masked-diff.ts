@@ -29,7 +29,8 @@ export function maskedDiff(
   const { name, profile } = (after ?? before)!;
   const isWholeSecret = [before, after].some((one) => one !== undefined && (one.encrypted || isSecret(one.content)));
   const [oldValues, freshValues] = parsed ?? [valuesIn(before), valuesIn(after)];
-  const [old, fresh] = [leavesIn(oldValues), leavesIn(freshValues)];
+  const old = leavesIn(oldValues);
+  const fresh = leavesIn(freshValues);
   // A document that gains or loses its encryption changes every value, although their texts are the same.
   const isTurned = before !== undefined && after !== undefined && before.encrypted !== after.encrypted;
   const values = diffValues(isTurned ? new Map([...old.keys()].map((path) => [path, { path }])) : old, fresh).map(

@@ -6,7 +6,7 @@ import { wrapQueueFactories } from './queue-factories.js';
 
 interface Queue {
   readonly name: string;
-  /** It is set during a pause of this process. */
+  /** Bull sets this field while the queue is paused in this process. */
   readonly paused?: unknown;
   /** The connection that waits for jobs. It is opened when it is first read. */
   readonly bclient: { readonly status: string; connect(): Promise<void> };

@@ -77,7 +77,8 @@ function catchWorkers(maker: object, sources: WorkSources, create: () => unknown
 
 function adopt(given: Worker, sources: WorkSources): void {
   const worker = requireMembers<Worker>('bullmq', given, ['isPaused', 'isRunning', 'pause', 'processFn', 'resume']);
-  const [run, process] = [worker.run.bind(worker), worker.processFn.bind(worker)];
+  const run = worker.run.bind(worker);
+  const process = worker.processFn.bind(worker);
   let isTaking = false;
   /** A pause of the application's own outlasts a drain. */
   let isPausedByCorral = false;

@@ -42,7 +42,8 @@ export function ssutSqs(modules: ModulesContainer, sources: WorkSources): void {
 function adopt(name: string, given: unknown, sources: WorkSources): void {
   const steps = ['receiveMessage', 'handleSqsResponse', 'executeHandler', 'executeBatchHandler'] as const;
   const consumer = requireMembers<Consumer>('sqs-consumer', given, ['start', 'stop', ...steps]);
-  const [start, stop] = [consumer.start.bind(consumer), consumer.stop.bind(consumer)];
+  const start = consumer.start.bind(consumer);
+  const stop = consumer.stop.bind(consumer);
   /** The application may stop and start a consumer too. */
   let isWanted = false;
   let isTaking = false;
