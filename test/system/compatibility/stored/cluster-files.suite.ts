@@ -141,7 +141,11 @@ export function clusterFilesSuite(origin: Origin): void {
 
     it('keeps its stored token, with its grant and the secret that a rotation has replaced', async () => {
       expect(oldTokens).toContain('"ann"');
-      expect(JSON.parse(await corral(TODAY, 'token list --output json', OPERATOR))).toEqual(JSON.parse(oldTokens));
+      // The releases stored until when the replaced secret works, but did not list it.
+      const expected = (JSON.parse(oldTokens) as { name: string }[]).map((token) =>
+        token.name === 'ann' ? { ...token, earlierSecretUntilMs: expect.any(Number) } : token,
+      );
+      expect(JSON.parse(await corral(TODAY, 'token list --output json', OPERATOR))).toEqual(expected);
       for (const name of ['ann', 'replaced'])
         expect(await corral(TODAY, 'config get shop/orders', withToken(name))).toContain('EUR');
       await expect(corral(TODAY, 'config get other/orders', withToken('ann'))).rejects.toThrow(/ann.*other/);
