@@ -1,5 +1,5 @@
 /** Words the conflicts of a merge. Each message shows both sides, and names the step that resolves it. */
-import type { DocumentKeyName } from '../records/types.js';
+import type { DocumentKeyName } from '../values/names.js';
 import { ENCRYPT_MARK, hasEncryptedValues } from '../values/encryption/encrypted-document.js';
 import { InvalidInputError } from '../values/errors.js';
 import type { ConfigValue } from '../values/tree.js';

@@ -4,7 +4,7 @@ import { encodeContent, type EncodedContent, encodeLargeContent } from '../recor
 import type { CurrentRelease } from '../records/current-release.js';
 import { convertInBackground, rewriteSecrets, rewriteWorkOf } from '../records/offload.js';
 import type { DocumentEntry, ReleaseRecord } from '../records/record.js';
-import type { DocumentChangeInfo, DocumentKeyName, OutsideEdit, ReleaseResult } from '../records/types.js';
+import type { DocumentChangeInfo, OutsideEdit, ReleaseResult } from '../records/types.js';
 import { Pace } from '../values/background/pace.js';
 import type { TimeBudget } from '../values/background/run-in-background.js';
 import { checkFlag, checkOneOf, checkOptionNames } from '../values/check-value.js';
@@ -22,6 +22,7 @@ import {
   KEY_TABLE,
   PROPERTIES_DOCUMENT,
   type Scope,
+  type DocumentKeyName,
 } from '../values/names.js';
 import { type ConfigValue, leavesOf } from '../values/tree.js';
 import { checkNewSchema } from '../values/validation/check-schemas.js';

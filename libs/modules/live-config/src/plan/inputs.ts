@@ -1,12 +1,12 @@
 /** The two arguments of `plan`. */
 import type { CurrentRelease } from '../records/current-release.js';
 import type { DocumentEntry, ReleaseRecord } from '../records/record.js';
-import type { DocumentKeyName, MergeOptions, ReleaseRequest } from '../records/types.js';
+import type { MergeOptions, ReleaseRequest } from '../records/types.js';
 import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
 import type { KeyRing } from '../values/encryption/key-ring.js';
 import type { SecretMemory } from '../values/encryption/secret-rule.js';
 import type { DeclaredKeys } from '../values/keys/declared-keys.js';
-import type { Scope } from '../values/names.js';
+import type { Scope, DocumentKeyName } from '../values/names.js';
 import type { Draft } from './draft.js';
 import type { KeyLayer } from './key-layers.js';
 import type { PastRelease } from './lineage.js';

@@ -2,7 +2,7 @@
  * A change is a set of keys, and is undone as one, on top of the present values. Restoring whole documents would also undo what others have
  * done since. These functions are pure, and see secrets in the clear. `undo.ts` reads their arguments from releases.
  */
-import type { DocumentKeyName } from '../records/types.js';
+import type { DocumentKeyName } from '../values/names.js';
 import { isSameValue, type PlacedKeys, type PlacedValue, withoutFilledSections } from './merge-keys.js';
 
 /** The keys of several documents, by the id of each. */

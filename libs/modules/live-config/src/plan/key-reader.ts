@@ -1,10 +1,9 @@
 import { rewriteSecrets } from '../records/offload.js';
 import { type DocumentEntry, EMPTY_RECORD, type ReleaseRecord } from '../records/record.js';
-import type { DocumentKeyName } from '../records/types.js';
 import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
 import { isEncrypted } from '../values/encryption/encrypted-value.js';
 import { type ChangedKey, changedKeysOf, differingNames, type FlatKeys, flatKeysOf } from '../values/keys/key-names.js';
-import { documentId } from '../values/names.js';
+import { documentId, type DocumentKeyName } from '../values/names.js';
 import { type ConfigValue, isTree } from '../values/tree.js';
 import { type Draft, inlineOf } from './draft.js';
 import type { SecretsContext } from './inputs.js';

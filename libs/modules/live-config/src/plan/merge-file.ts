@@ -5,13 +5,12 @@
  */
 import { rewriteSecrets } from '../records/offload.js';
 import type { DocumentEntry, Supply } from '../records/record.js';
-import type { DocumentKeyName } from '../records/types.js';
 import { budgetOf } from '../values/background/run-in-background.js';
 import { isSame } from '../values/diff/masked-diff.js';
 import { hasEncryptedValues } from '../values/encryption/encrypted-document.js';
 import { isEncrypted } from '../values/encryption/encrypted-value.js';
 import { InvalidInputError } from '../values/errors.js';
-import { documentId } from '../values/names.js';
+import { documentId, type DocumentKeyName } from '../values/names.js';
 import { type Conflict, conflictError } from './conflicts.js';
 import { type PreparedChange, prepareWrite } from './draft.js';
 import type { Change, State } from './inputs.js';

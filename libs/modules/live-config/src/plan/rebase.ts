@@ -1,12 +1,11 @@
 /** Carries a proposal over the releases that were made after it. */
 import { isDeepStrictEqual } from 'node:util';
 import { rewriteSecrets } from '../records/offload.js';
-import type { DocumentKeyName } from '../records/types.js';
 import { budgetOf } from '../values/background/run-in-background.js';
 import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
 import { ConflictError } from '../values/errors.js';
 import { isWithin } from '../values/keys/key-names.js';
-import { documentId } from '../values/names.js';
+import { documentId, type DocumentKeyName } from '../values/names.js';
 import { applyChanges, changesBetween, type Draft, inlineOf, type PreparedChange, prepareWrite } from './draft.js';
 import type { Proposed, SecretsContext, State } from './inputs.js';
 import { KeyReader } from './key-reader.js';

@@ -1,10 +1,9 @@
 /** A name can be wrong: two files may share it, and one file may have got a new one. These guesses only refuse, and never decide a result. */
 import type { Supply } from '../records/record.js';
-import type { DocumentKeyName } from '../records/types.js';
 import { overridesDocument } from '../values/effective.js';
 import type { EncryptableDocument } from '../values/encryption/encrypted-document.js';
 import { InvalidInputError } from '../values/errors.js';
-import { describeScope, documentId } from '../values/names.js';
+import { describeScope, documentId, type DocumentKeyName } from '../values/names.js';
 import { listKeys } from './conflicts.js';
 import type { State } from './inputs.js';
 import { entryIn, reveal, type Side, sideOf } from './key-reader.js';

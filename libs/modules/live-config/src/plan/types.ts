@@ -1,10 +1,10 @@
 import type { CallOptions } from '@corral/client';
 import type { PlannedGroup } from '../records/planned-group.js';
 import type { RolloutSpec, StageSpec } from '../records/rollout-spec.js';
-import type { DocumentKeyName, MergeOptions, OutsideEdit, ReleaseRequest } from '../records/types.js';
+import type { MergeOptions, OutsideEdit, ReleaseRequest } from '../records/types.js';
 import type { DocumentDiff } from '../values/diff/documents.js';
 import type { DocumentWrite } from '../values/documents.js';
-import type { Scope } from '../values/names.js';
+import type { Scope, DocumentKeyName } from '../values/names.js';
 
 /** The documents and schemas that an application should have. Without `application`, they are the defaults of the namespace. */
 export interface DesiredScope {

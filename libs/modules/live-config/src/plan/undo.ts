@@ -1,14 +1,13 @@
 /** Plans the two ways back. A revert undoes the keys of one release, and a rollback returns to the documents of one. */
 import { reencodeContent } from '../records/content.js';
 import type { ReleaseRecord } from '../records/record.js';
-import type { DocumentKeyName } from '../records/types.js';
 import { budgetOf } from '../values/background/run-in-background.js';
 import { isSame } from '../values/diff/masked-diff.js';
 import type { DocumentChange } from '../values/documents.js';
 import { type EncryptableDocument, hasEncryptedValues } from '../values/encryption/encrypted-document.js';
 import { isEncrypted } from '../values/encryption/encrypted-value.js';
 import { InvalidInputError, NotFoundError } from '../values/errors.js';
-import { describeScope, documentId } from '../values/names.js';
+import { describeScope, documentId, type DocumentKeyName } from '../values/names.js';
 import { type ConfigValue, leavesOf } from '../values/tree.js';
 import { listKeys } from './conflicts.js';
 import { applyChanges, changesBetween, type Draft, inlineOf, type PreparedChange, prepareWrite } from './draft.js';

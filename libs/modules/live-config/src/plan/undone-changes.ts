@@ -4,7 +4,7 @@
  * commit that touches a key of an undone change releases all its keys.
  */
 import type { ReleaseRecord, Supply } from '../records/record.js';
-import type { DocumentKeyName } from '../records/types.js';
+import type { DocumentKeyName } from '../values/names.js';
 import type { LookUp, SecretsContext, State } from './inputs.js';
 import type { PastRelease } from './lineage.js';
 import { entryIn, sideOf } from './key-reader.js';

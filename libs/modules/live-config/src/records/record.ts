@@ -1,9 +1,9 @@
 import type { DocumentFormat } from '../values/documents.js';
 import { IntegrityError } from '../values/errors.js';
-import type { DocumentKey } from '../values/names.js';
+import type { DocumentKey, DocumentKeyName } from '../values/names.js';
 import { type ContentRef, decodeContent, encodeContent, type EncodedContent, type ReleaseRef } from './content.js';
 import type { RolloutOutcome } from './rollout-state.js';
-import type { DocumentChangeInfo, DocumentKeyName, ReleaseInfo, ReleaseOrigin, ReleaseSource } from './types.js';
+import type { DocumentChangeInfo, ReleaseInfo, ReleaseOrigin, ReleaseSource } from './types.js';
 
 /** One document of a release: what it is, and where its content lies. */
 export interface DocumentEntry extends DocumentKey {

@@ -1,6 +1,5 @@
 import type { DocumentDiff } from '../values/diff/documents.js';
-import type { Scope } from '../values/names.js';
-import type { DocumentKeyName } from './types.js';
+import type { Scope, DocumentKeyName } from '../values/names.js';
 
 /** How a scheduled change has ended. */
 export interface ScheduleOutcome {

@@ -4,7 +4,7 @@ import type { HostClock } from '@corral/timing';
 import type { DocumentChange, DocumentFormat } from '../values/documents.js';
 import type { KeyRing } from '../values/encryption/key-ring.js';
 import type { KeyEdit } from '../values/keys/types.js';
-import type { DocumentKey, Scope } from '../values/names.js';
+import type { DocumentKey, Scope, DocumentKeyName } from '../values/names.js';
 import type { ConfigValidator } from '../values/validation/validate.js';
 import type { RejectionReason, ReleaseNumbers } from './acknowledgement.js';
 import type { PlannedGroup } from './planned-group.js';
@@ -106,14 +106,6 @@ export interface ReleaseSource {
   readonly commit?: string | undefined;
   /** The name of the folder. Default: `folder`. */
   readonly name?: string | undefined;
-}
-
-/** One key of one document. */
-export interface DocumentKeyName {
-  /** The document, as `name` or `profile/name`. */
-  readonly document: string;
-  /** The dotted name. It is empty for a document without keys. */
-  readonly name: string;
 }
 
 /** An earlier release whose change is at stake. */

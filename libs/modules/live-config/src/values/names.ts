@@ -30,6 +30,14 @@ export interface DocumentKey {
   readonly name: string;
 }
 
+/** One key of one document. */
+export interface DocumentKeyName {
+  /** The document, as `name` or `profile/name`. */
+  readonly document: string;
+  /** The dotted name. It is empty for a document without keys. */
+  readonly name: string;
+}
+
 /** A valid name of a namespace, an application, a profile or a document. */
 export const NAME_PATTERN = /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/u;
 

@@ -1,5 +1,5 @@
 /** Turns the releases after the baseline into the changes that an experiment can take away one by one. */
-import type { DocumentKeyName } from '../../records/types.js';
+import type { DocumentKeyName } from '../../values/names.js';
 
 export interface ChangedKey extends DocumentKeyName {
   /** Fingerprints of the two values. Each is absent if the key was absent. */

@@ -15,7 +15,6 @@ import { coversKey, type FlatKeys } from '../../values/keys/key-names.js';
 import { differencesOf, inEnvironmentOf } from '../../values/keys/promotion.js';
 import type {
   EffectiveKey,
-  KeyChange,
   KeyComparison,
   KeyMatches,
   KeyTable,
@@ -32,6 +31,7 @@ import { readReferrers, type ReferrerLookUp } from '../references/referrers.js';
 import type { Subscribers } from '../subscribers/subscribers.js';
 import { listFlags } from './flag-list.js';
 import { searchKeys } from './key-search.js';
+import type { KeyChange } from '../../values/keys/key-change.js';
 
 export interface KeyReadOptions extends CallOptions {
   /** The profiles whose view is asked for. The last one wins. */

@@ -11,7 +11,7 @@ import type { DocumentEntry, ReleaseRecord } from '../../records/record.js';
 import { judgingOf } from '../../records/release-watch.js';
 import { decodeStages } from '../../records/rollout-spec.js';
 import { isWaiting, type Timing } from '../../records/scheduled-change.js';
-import type { DocumentChangeInfo, DocumentKeyName, ReleaseSource } from '../../records/types.js';
+import type { DocumentChangeInfo, ReleaseSource } from '../../records/types.js';
 import { BoundedCache } from '../../values/background/bounded-cache.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
 import {
@@ -23,7 +23,7 @@ import {
   TooLargeError,
 } from '../../values/errors.js';
 import { limits } from '../../values/limits.js';
-import { describeScope, documentId, type Scope } from '../../values/names.js';
+import { describeScope, documentId, type Scope, type DocumentKeyName } from '../../values/names.js';
 import {
   childrenOf,
   type ConfigClient,

@@ -3,9 +3,8 @@ import { changesBetween, type Draft } from '../../plan/draft.js';
 import { KeyReader } from '../../plan/key-reader.js';
 import { WHOLE_DOCUMENT } from '../../plan/merge-keys.js';
 import type { ReleaseRecord } from '../../records/record.js';
-import type { DocumentKeyName } from '../../records/types.js';
 import { differingNames, isWithin } from '../../values/keys/key-names.js';
-import { documentId } from '../../values/names.js';
+import { documentId, type DocumentKeyName } from '../../values/names.js';
 import { planContextOf, type ReadContext } from '../planning/stored-scope.js';
 
 /** A list of proposals reads the keys of each. A proposal with more is outdated by any release. */

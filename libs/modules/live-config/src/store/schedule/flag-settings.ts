@@ -5,12 +5,12 @@
 import { changesBetween, type Draft, inlineOf } from '../../plan/draft.js';
 import { entryIn } from '../../plan/key-reader.js';
 import { valuesOf } from '../../plan/restore-keys.js';
-import type { DocumentKeyName, ReleaseRequest } from '../../records/types.js';
+import type { ReleaseRequest } from '../../records/types.js';
 import { flagsIn } from '../../values/flags/changes.js';
 import { settingsOf } from '../../values/flags/settings.js';
 import type { FlagStep } from '../../values/flags/types.js';
 import type { KeyEdit } from '../../values/keys/types.js';
-import { documentId } from '../../values/names.js';
+import { documentId, type DocumentKeyName } from '../../values/names.js';
 import type { ConfigValue } from '../../values/tree.js';
 import { planContextOf, type ReadContext } from '../planning/stored-scope.js';
 

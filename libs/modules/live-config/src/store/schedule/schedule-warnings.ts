@@ -1,11 +1,12 @@
 /** An ordinary change never waits for a scheduled one, because it may be the fix of an incident. Its author learns what it displaces. */
 import { utcText } from '../../records/scheduled-change.js';
-import type { DocumentKeyName, ReleaseRequest, ReleaseResult } from '../../records/types.js';
+import type { ReleaseRequest, ReleaseResult } from '../../records/types.js';
 import type { Intent, PlannedRelease, Publisher } from '../publishing/publisher.js';
 import type { StoreParts } from '../store-parts.js';
 import { readChangedSettings } from './flag-settings.js';
 import { changedKeysOf, isAmong, readChangeOf, switchesOf, withRequestedKeys } from './timed-keys.js';
 import type { TimedProposal } from './timed-proposals.js';
+import type { DocumentKeyName } from '../../values/names.js';
 
 type Request = Pick<ReleaseRequest, 'edits'>;
 

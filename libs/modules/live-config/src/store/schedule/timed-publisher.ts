@@ -13,7 +13,7 @@ import type { DraftBuilder } from '../../plan/draft.js';
 import { plan } from '../../plan/plan.js';
 import { resolveRevert } from '../../plan/undo.js';
 import { type Timing, utcText } from '../../records/scheduled-change.js';
-import type { DocumentKeyName, PublishOptions, ReleaseRequest, ReleaseResult } from '../../records/types.js';
+import type { PublishOptions, ReleaseRequest, ReleaseResult } from '../../records/types.js';
 import { budgetOf } from '../../values/background/run-in-background.js';
 import { checkWhole } from '../../values/check-value.js';
 import {
@@ -23,7 +23,7 @@ import {
   InvalidInputError,
   RolloutActiveError,
 } from '../../values/errors.js';
-import { describeScope, type Scope } from '../../values/names.js';
+import { describeScope, type Scope, type DocumentKeyName } from '../../values/names.js';
 import { diffOfPlanned } from '../planning/release-plan.js';
 import { type ReadContext, readState } from '../planning/stored-scope.js';
 import { CALLER, identitiesOf, type OnBehalfOf } from '../policy/identity.js';

@@ -1,4 +1,4 @@
-import type { KeyChange } from '../keys/types.js';
+import type { KeyChange } from '../keys/key-change.js';
 import type { ConfigValue } from '../tree.js';
 
 export const FLAG_OPERATORS = ['is', 'starts_with', 'ends_with'] as const;

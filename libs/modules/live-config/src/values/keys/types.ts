@@ -2,6 +2,7 @@ import type { FlagStep, ListedFlag } from '../flags/types.js';
 import type { Scope } from '../names.js';
 import type { ConfigValue } from '../tree.js';
 import type { DeclaredKey } from './declaration.js';
+import type { KeyChange } from './key-change.js';
 
 /** A change of one key. The rest of its document stays as it is. */
 export interface KeyEdit {
@@ -55,15 +56,6 @@ export interface Referrer {
   /** An application as `shop/cart`, or a namespace for its defaults and shared values. */
   readonly scope: string;
   readonly name: string;
-}
-
-/** The release that last changed a value. */
-export interface KeyChange {
-  readonly release: number;
-  readonly author: string;
-  readonly atMs: number;
-  /** Set if the history was not followed further back. The value may then be older, and have another author. */
-  readonly mayBeOlder?: boolean | undefined;
 }
 
 /** A key as subscribers see it. */
