@@ -20,7 +20,7 @@ const testCode = '(\\.(spec|fake)\\.ts$|^(libs/[^/]+|apps)/[^/]+/testing/|^test/
 const entryNames = ['index', 'internal', ...Object.values(layers).flatMap((layer) => layer.entries ?? [])];
 const ENTRY_POINT = `^(libs/[^/]+|apps)/[^/]+/(src/(${entryNames.join('|')})|testing/index)\\.ts$`;
 const NEST_USERS = [
-  '^(apps/|libs/api/api/src/contract/input/|libs/extensions/consul/|libs/services/nest/|libs/common/server-kit/|test/system/e2e/nest/|test/virtual/quick/|test/bench/peers/)',
+  '^(apps/|libs/api/api/src/contract/input/|libs/extensions/consul/|libs/services/nest/|libs/common/server-kit/|test/system/e2e/(nest|lanes)/|test/virtual/quick/|test/bench/peers/)',
   // These tests run Nest applications that take part in rollouts and evacuations.
   '^test/(virtual/contract/(config/nest\\.suite|nest/[^/]+)|virtual/fleet/corral/processes/nest|bench/soak/rollouts/nest-service|ecosystem/discovery/evacuation/(pricing|slow-starter))\\.ts$',
   // These programs were written against earlier releases.
