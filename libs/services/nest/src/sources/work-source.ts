@@ -7,7 +7,7 @@ export interface WorkSource {
   readonly name: string;
   /** Keeps a library from beginning by itself. It is called when the source is added, and must act before the broker has handed anything over. */
   hold?(): void;
-  /** Begins to take work. It is called after the start hooks, and again when a drain is undone, but never in a guest. */
+  /** Begins to take work. It is called after the start hooks, and again when a drain is undone. A guest takes no work, so it never calls this method. */
   begin(): unknown;
   /** Stops taking work, at a shutdown or a drain. The connection must stay open, so that the handlers can acknowledge and reply. */
   stop(): unknown;
