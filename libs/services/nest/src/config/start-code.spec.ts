@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { type CallHandler, Controller, Inject, UseInterceptors } from '@nestjs/common';
-import { expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { NestFactory } from '@nestjs/core';
 import { EventPattern, Server } from '@nestjs/microservices';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
@@ -9,6 +9,7 @@ import { Allow } from 'class-validator';
 import { setTimeout as delay } from 'node:timers/promises';
 import { TestCorral } from '../../testing/index.js';
 import { CorralModule } from '../corral.module.js';
+import { ConfigValue } from './config-value.decorator.js';
 import { LiveConfigService } from './live-config.service.js';
 import { ConfigClass } from './typed-config.js';
 
@@ -168,6 +169,8 @@ it('keeps what a constructor, a factory or a hook reads, but not what their time
     const config = app.get(LiveConfigService);
     config.get('by_main');
     await app.init();
+    read.clear();
+    await untilRead('by_constructorLoop', 'by_hookLoop', 'by_poll');
     await corral.publish('shop/mailer', valuesOf([...kept, ...live], 2));
     await corral.settle();
     const seen = Object.fromEntries([...kept, ...live].map((path) => [path, config.get(path)]));
@@ -178,4 +181,150 @@ it('keeps what a constructor, a factory or a hook reads, but not what their time
     await app.close();
     await corral.close();
   }
+});
+
+/** The test begins each round of a loop, so that nothing depends on a clock. */
+class Rounds {
+  #waiting: (() => void)[] = [];
+
+  next(): Promise<void> {
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  async run(): Promise<void> {
+    for (const resolve of this.#waiting.splice(0)) resolve();
+    await new Promise(setImmediate);
+  }
+}
+
+interface Reader {
+  readonly read: () => unknown;
+  readonly rounds: Rounds;
+}
+
+/** The code of a provider, which runs in its constructor and may return its `onModuleInit`. */
+type Shape = (reader: Reader) => (() => unknown) | undefined;
+
+async function loop({ read, rounds }: Reader): Promise<never> {
+  for (;;) {
+    read();
+    await rounds.next();
+  }
+}
+
+async function load({ read }: Reader): Promise<unknown> {
+  await Promise.resolve();
+  return read();
+}
+
+const LOOPS: Record<string, Shape> = {
+  'a loop that reads before its first await': (reader) => () => void loop(reader),
+  'such a loop that another task awaits': (reader) => () => void (async () => await loop(reader))(),
+  'a poll with an unreferenced timer': ({ read, rounds }) => {
+    const poll = async (): Promise<void> => {
+      await Promise.resolve();
+      read();
+      const timer = setTimeout(() => undefined, 60_000).unref();
+      void rounds
+        .next()
+        .then(() => clearTimeout(timer))
+        .then(poll);
+    };
+    return () => void poll();
+  },
+  'a loop of a constructor whose hook awaits this.ready': (reader) => {
+    const ready = Promise.resolve();
+    void ready.then(() => loop(reader));
+    return async () => await ready;
+  },
+};
+
+const COPIES: Record<string, Shape> = {
+  'an unawaited task that leaves a promise behind': (reader) => () =>
+    void (async () => {
+      // NestJS has left the hook after these turns, but has not ended the start.
+      for (let turn = 0; turn < 8; turn += 1) await Promise.resolve();
+      reader.read();
+      await new Promise(() => {});
+    })(),
+  'a constructor whose helper a loop calls too': (reader) => {
+    reader.read();
+    return () => void loop(reader);
+  },
+  'a hook whose asynchronous helper a loop calls too': (reader) => async () => {
+    await load(reader);
+    void reader.rounds.next().then(() => void load(reader));
+  },
+  'a loop that ends during the start': (reader) => async () => {
+    for (let attempt = 0; attempt < 3; attempt += 1) await load(reader);
+  },
+};
+
+describe.each(['get', '@ConfigValue', 'a class'] as const)('a value that is read through %s', (way) => {
+  async function start(shape: Shape) {
+    const rounds = new Rounds();
+    const seen: unknown[] = [];
+    class Values {
+      @ConfigValue('mail.host') readonly host!: string;
+    }
+    class Worker {
+      readonly #hook: ReturnType<Shape>;
+
+      constructor(
+        @Inject(LiveConfigService) config: LiveConfigService,
+        @Inject(Values) values: Values,
+        @Inject(Mail) mail: Mail,
+      ) {
+        const ways = {
+          get: () => config.get('mail.host'),
+          '@ConfigValue': () => values.host,
+          'a class': () => mail.host,
+        };
+        this.#hook = shape({ read: () => seen.push(ways[way]()), rounds });
+      }
+
+      onModuleInit(): unknown {
+        return this.#hook?.();
+      }
+    }
+    const corral = new TestCorral();
+    const publish = async (host: string): Promise<void> => {
+      await corral.publish('shop/mailer', { mail: { host, key: 'ok', mask: 'x' } });
+      await corral.settle();
+    };
+    await publish('old');
+    const imports = [
+      corral.module({ config: { namespace: 'shop', application: 'mailer' } }),
+      CorralModule.forFeature([Mail]),
+    ];
+    const root = { module: class Root {}, imports, providers: [Values, Worker] };
+    const app = await NestFactory.create(root, new FastifyAdapter(), { logger: false });
+    await app.init();
+    const close = (): Promise<void> => app.close().then(() => corral.close());
+    return { config: app.get(LiveConfigService), corral, publish, rounds, seen, [Symbol.asyncDispose]: close };
+  }
+
+  it.each(Object.keys(LOOPS))('is live in %s', async (name) => {
+    await using stage = await start(LOOPS[name]!);
+    await stage.rounds.run();
+    await stage.publish('new');
+    await stage.rounds.run();
+    expect(stage.seen).toEqual(['old', 'old', 'new']);
+  });
+
+  it('takes a release that has come before the second round of a loop', async () => {
+    await using stage = await start((reader) => () => void loop(reader));
+    await stage.publish('new');
+    await stage.rounds.run();
+    await stage.corral.settle();
+    await stage.rounds.run();
+    expect(stage.seen).toEqual(['old', 'old', 'new']);
+  });
+
+  it.each(Object.keys(COPIES))('is kept by %s', async (name) => {
+    await using stage = await start(COPIES[name]!);
+    await stage.rounds.run();
+    await stage.publish('new');
+    expect([stage.seen[0], stage.config.get('mail.host')]).toEqual(['old', 'old']);
+  });
 });

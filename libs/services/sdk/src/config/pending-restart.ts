@@ -27,6 +27,8 @@ interface Split {
   /** The names under which the process reports what waits. */
   readonly pendingKeys?: readonly string[] | undefined;
   readonly restartReason: RejectionReason | undefined;
+  /** Why the release does not count as applied although nothing waits: it has changed a variable that the environment hides. */
+  readonly hiddenChange?: RejectionReason | undefined;
 }
 
 const nameOf = ({ keys }: TreeChange): string => keys.join('.');
@@ -50,7 +52,7 @@ export class PendingRestart {
     const issues = [...(await this.#issuesOf(release)), ...(await this.#canaryIssuesOf(release))];
     if (issues.length > 0) return issues;
     const split = await this.#split(release);
-    this.#splits.set(release, { ...split, restartReason: split.restartReason ?? this.#hiddenChange(release) });
+    this.#splits.set(release, { ...split, hiddenChange: this.#hiddenChange(release) });
     return issues;
   };
 
@@ -62,6 +64,7 @@ export class PendingRestart {
     source.setReservations((taken) => this.#reservationsOf(taken));
     source.onChange((taken) => this.#logWaiting(taken));
     this.#logWaiting(release);
+    if (this.#parts.startReads !== undefined) this.#parts.startReads.onLive = () => source.applyAgain?.();
     return {
       get current() {
         if (source.current !== release) view = viewOf((release = source.current));
@@ -93,16 +96,21 @@ export class PendingRestart {
   }
 
   #reservationsOf(release: ConfigSnapshot): Reservations {
-    const { pendingKeys, restartReason: reason, waiting } = this.#splits.get(release)!;
+    const { hiddenChange, pendingKeys, restartReason: reason, waiting } = this.#splits.get(release)!;
     const hiddenVariables = this.#parts.variables && this.#parts.environment.hidden(variablesOf(release));
-    return { restartReason: reason, isRestartPending: waiting.length > 0, pendingKeys, hiddenVariables };
+    return {
+      restartReason: reason ?? hiddenChange,
+      isRestartPending: waiting.length > 0,
+      pendingKeys,
+      hiddenVariables,
+    };
   }
 
   /** A release that changes nothing comes from a command that was run again, which must get the same answer. */
   #hiddenChange(release: ConfigSnapshot): RejectionReason | undefined {
     const last = this.#source?.current;
     if (this.#parts.variables === undefined || last === undefined) return undefined;
-    if (isDeepStrictEqual(release.values, last.values)) return this.#splits.get(last)?.restartReason;
+    if (isDeepStrictEqual(release.values, last.values)) return this.#splits.get(last)?.hiddenChange;
     return this.#parts.environment.hiddenChange(variablesOf(last), variablesOf(release));
   }
 
@@ -138,8 +146,8 @@ export class PendingRestart {
       isRetry ||
       waiting.some((change) => last?.waiting.some((known) => isDeepStrictEqual(known, change)) !== true);
     const pendingKeys = [...new Set([...variables.map(nameOf), ...paths])].sort();
-    const known = isRepeated ? last?.restartReason : undefined;
-    return { view, waiting, pendingKeys, restartReason: isNew ? restartReason(pendingKeys) : known };
+    const isReported = isNew || (isRepeated && last?.restartReason !== undefined);
+    return { view, waiting, pendingKeys, restartReason: isReported ? restartReason(pendingKeys) : undefined };
   }
 
   /** Without a supervisor, every start loads the stable variables, so a rollout would wait for the restart in vain. */

@@ -62,7 +62,9 @@ export interface ConfigSource {
 }
 
 /** A subscription that has its first release. */
-export type Subscription = ConfigSource & Pick<ConfigSubscription, 'countRequest' | 'setHealthy' | 'setReservations'>;
+export type Subscription = ConfigSource &
+  Pick<ConfigSubscription, 'countRequest' | 'setHealthy' | 'setReservations'> &
+  Partial<Pick<ConfigSubscription, 'applyAgain'>>;
 
 /** A supervisor needs these methods too, because it restarts the program that uses the values. */
 export type FullSubscription = Subscription & Pick<ConfigSubscription, 'applyAgain' | 'setBlocked' | 'rejectCandidate'>;
