@@ -34,7 +34,7 @@ const GATE_MS_MAX = 10_000;
 const CALLERS_EVERY_MS = 5000;
 /** How often the controller collects what unfinished releases left. */
 const COLLECT_EVERY_MS = 600_000;
-/** How often the controller looks for znodes that were deleted or changed by hand. */
+/** How often the controller looks for changes by hand. It takes one slice of the scopes each time, so that more applications cost no more at rest. */
 const REPAIR_EVERY_MS = 10_000;
 
 /** What a gate is asked about. */
@@ -120,8 +120,8 @@ export class RolloutController {
     });
     this.#damages = new DamageScan(client, this.#reader, store);
     const list = (signal: AbortSignal): Promise<Scope[]> => store.listScopes({ signal });
-    this.#repairs = new ScopePasses(list, REPAIR_EVERY_MS);
-    this.#collections = new ScopePasses(list, COLLECT_EVERY_MS);
+    this.#repairs = new ScopePasses(list, { sliceMs: REPAIR_EVERY_MS });
+    this.#collections = new ScopePasses(list, { passMs: COLLECT_EVERY_MS });
     const { root } = this.#reader;
     this.#rounds = new JobRounds(client, {
       election: controllerElectionPath(root),

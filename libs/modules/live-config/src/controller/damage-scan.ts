@@ -86,23 +86,33 @@ interface ScopeSlice {
   readonly beginsPass: boolean;
 }
 
-/** Passes over all scopes, a slice at a time. A pass begins at most once per interval, and never before the previous one has ended. */
+/** The least times from the beginning of a pass to that of the next one, and between any two slices. */
+export interface PassPace {
+  readonly passMs?: number;
+  readonly sliceMs?: number;
+}
+
+/** Passes over all scopes, a slice at a time. A pass never begins before the previous one has ended. */
 export class ScopePasses {
   readonly #list: (signal: AbortSignal) => Promise<Scope[]>;
-  readonly #intervalMs: number;
+  readonly #pace: PassPace;
   #remaining: Scope[] = [];
   #begunAtMs = -Infinity;
+  #slicedAtMs = -Infinity;
 
-  constructor(list: (signal: AbortSignal) => Promise<Scope[]>, intervalMs: number) {
+  constructor(list: (signal: AbortSignal) => Promise<Scope[]>, pace: PassPace) {
     this.#list = list;
-    this.#intervalMs = intervalMs;
+    this.#pace = pace;
   }
 
-  /** Returns the next slice, or `undefined` between passes. */
+  /** Returns the next slice, or `undefined` if none is due. */
   async next(nowMs: number, signal: AbortSignal): Promise<ScopeSlice | undefined> {
+    const { passMs = 0, sliceMs = 0 } = this.#pace;
+    if (nowMs - this.#slicedAtMs < sliceMs) return undefined;
     const beginsPass = this.#remaining.length === 0;
+    if (beginsPass && nowMs - this.#begunAtMs < passMs) return undefined;
+    this.#slicedAtMs = nowMs;
     if (beginsPass) {
-      if (nowMs - this.#begunAtMs < this.#intervalMs) return undefined;
       this.#begunAtMs = nowMs;
       this.#remaining = await this.#list(signal);
     }
