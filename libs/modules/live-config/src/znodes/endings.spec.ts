@@ -1,8 +1,9 @@
 import { ConfigStage, SCOPE } from '@corral/live-config/testing';
-import { ErrorCode } from '@corral/model';
+import { ErrorCode, nodeName } from '@corral/model';
 import { testHost } from '@corral/serving/testing';
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { RolloutController } from '../controller/controller.js';
+import { decodeEnding } from '../records/ending.js';
 import { bucketOf } from '../records/select.js';
 
 async function open() {
@@ -26,6 +27,24 @@ it('keeps the last 100 endings, and what present subscribers have written in adv
     (name) => name.split('@')[0],
   );
   expect(names.sort()).toEqual([':stays', ...Array.from({ length: 100 }, (_, i) => `:p-${i + 10}`)].sort());
+});
+
+it('names each release in the ending with one write, and restores an ending that has gone', async () => {
+  const { client, stage, store } = await open();
+  const own = await stage.client();
+  stage.subscribe(own, { instanceId: 'a', apply: () => Promise.resolve('applied') });
+  await stage.pass(1000);
+  const create = jest.spyOn(own, 'create');
+  const endings = '/corral/config/shop/cart/endings';
+  const path = `${endings}/${(await stage.run(client.children(endings)))[0]}`;
+  const release = async (content: string) => {
+    await stage.publish(store, content);
+    await stage.pass(1000);
+    return decodeEnding('cart', nodeName(path), (await stage.run(client.get(path))).data)?.given?.release;
+  };
+  expect([await release('a: 2'), create.mock.calls.length]).toEqual([2, 0]);
+  await stage.run(client.delete(path));
+  expect(await release('a: 3')).toBe(3);
 });
 
 it('gives no successor to a canary that may not record its ending', async () => {

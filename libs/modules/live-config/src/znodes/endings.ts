@@ -61,6 +61,18 @@ export async function writeEnding(
   }
 }
 
+/** Does the same for an ending that probably exists. A refused create would cost a sync of the log, and a release waits for this write. */
+export async function rewriteEnding(
+  ...[client, paths, name, ending, signal]: Parameters<typeof writeEnding>
+): Promise<void> {
+  try {
+    await client.set(`${paths.endings}/${name}`, encodeEnding(ending), withSignal(signal));
+  } catch (error) {
+    if (!hasCode(error, ErrorCode.noNode)) throw error;
+    await writeEnding(client, paths, name, ending, signal);
+  }
+}
+
 /** Deletes all but the newest endings of an application. */
 export async function pruneEndings(client: ConfigClient, paths: ScopePaths, signal?: AbortSignal): Promise<void> {
   const stat = await client.exists(paths.endings, withSignal(signal));

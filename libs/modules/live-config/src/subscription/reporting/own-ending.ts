@@ -5,7 +5,7 @@ import type { ReleaseNumbers } from '../../records/acknowledgement.js';
 import { decodeEnding, encodeEnding, type EndingData, endingName } from '../../records/ending.js';
 import type { ScopePaths } from '../../records/paths.js';
 import { type ConfigClient, hasCode } from '../../znodes/client-port.js';
-import { pruneEndings, writeEnding } from '../../znodes/endings.js';
+import { pruneEndings, rewriteEnding, writeEnding } from '../../znodes/endings.js';
 
 /** About one start in this many prunes old endings, because without a platform nothing else does. */
 const PRUNE_EVERY = 32;
@@ -67,8 +67,9 @@ export class OwnEnding {
     const { client, host, paths, program, random } = this.#in;
     const [before, session, trials, given] = [this.#written, client.sessionId, this.#trials, this.#given];
     if (this.#isFinal || (before?.session === session && before.trials === trials && before.given === given)) return;
+    const store = before === undefined ? writeEnding : rewriteEnding;
     try {
-      await writeEnding(client, paths, this.#name, { ending: 'lost', host, program, trials, given }, signal);
+      await store(client, paths, this.#name, { ending: 'lost', host, program, trials, given }, signal);
       this.#isDenied = false;
       if (before === undefined && random() < 1 / PRUNE_EVERY)
         pruneEndings(client, paths, signal).catch(() => undefined);
