@@ -36,7 +36,7 @@ interface System {
 
 type Cleanup = (() => unknown)[];
 
-function corralSystem(url: string, file: string): System {
+function corralSystem(url: string, file: string, force = false): System {
   const send = async (method: string, path: string, body: object): Promise<void> => {
     const headers = { 'Content-Type': 'application/json' };
     const response = await fetch(`${url}/v1/${path}`, { method, headers, body: JSON.stringify(body) });
@@ -47,6 +47,7 @@ function corralSystem(url: string, file: string): System {
     file,
     value: (value) =>
       send('POST', 'config/namespaces/shop/applications/web/releases', {
+        force,
         changes: [{ name: 'main', format: 'json', content: JSON.stringify({ value }) }],
       }),
     port: (port) => send('PUT', 'registry/services/pricing/static-instances/a', { address: '127.0.0.1', port }),
@@ -104,7 +105,9 @@ async function measureChanges(systems: readonly System[], kind: 'value' | 'port'
   const beside = { unit: 'ms', rival, apache: undefined };
   return [
     { ...beside, title: `run: ${title} to the file, beside consul-template`, corral, goal: RUN_GOALS.render },
-    { ...beside, title: 'run: the same with a bare Node server', corral: bare, goal: undefined },
+    ...(bare === undefined
+      ? []
+      : [{ ...beside, title: 'run: the same with a bare Node server', corral: bare, goal: undefined }]),
   ];
 }
 
@@ -216,8 +219,10 @@ export async function measureTemplates(options: BenchOptions, progress: (line: s
     await until('all have rendered', async () => systems.every(({ file }) => existsSync(file)), Boolean);
 
     progress(`corral run and consul-template, ${CHANGES} changes of each kind`);
+    const forced = [corralSystem(server.url, systems[0].file, true), systems[1]];
     const figures = [
       ...(await measureChanges(systems, 'value', 'a changed value')),
+      ...(await measureChanges(forced, 'value', 'a changed value without its preflight')),
       ...(await measureChanges(systems, 'port', 'a changed instance')),
     ];
     progress('corral run at rest');

@@ -1,8 +1,8 @@
-/** The table of the row "fleet": this build beside the baseline and etcd, with the ratios and the goals. */
+/** The table of the row "fleet": this build beside the baseline, etcd and bare Node.js, with the ratios and the goals. */
 import { alignTable } from '../table.js';
 import type { Measurement } from './measurement.js';
 
-export type FleetSystem = 'corral' | 'baseline' | 'etcd';
+export type FleetSystem = 'corral' | 'baseline' | 'etcd' | 'node';
 
 /** One line of the table: the same figure of each system that has it. */
 export type FleetLine = { readonly title: string } & Partial<Record<FleetSystem, Measurement>>;
@@ -18,6 +18,7 @@ export interface FleetResults {
 const PEERS = [
   ['baseline', 'baselineRatioMax'],
   ['etcd', 'etcdRatioMax'],
+  ['node', undefined],
 ] as const;
 
 export function renderFleet({ failures, lines, notes }: FleetResults): string {
@@ -27,7 +28,7 @@ export function renderFleet({ failures, lines, notes }: FleetResults): string {
     const { corral, title } = line;
     const ofPeers = peers.flatMap(([system, goal]) => {
       const ratio = ratioOf(corral, line[system]);
-      return [show(line[system]), ratio?.toFixed(2) ?? '-', verdict(ratio, corral?.[goal], false)];
+      return [show(line[system]), ratio?.toFixed(2) ?? '-', verdict(ratio, goal && corral?.[goal], false)];
     });
     return [title, show(corral), verdict(corral?.value, corral?.valueMax, corral?.isLowerBound === true), ...ofPeers];
   });

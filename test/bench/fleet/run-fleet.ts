@@ -15,6 +15,7 @@ import {
 } from '../options.js';
 import { CLUSTER_ROW_NAME, FLEET_ROW_NAME, PROCESSES_ROW_NAME } from '../rows.js';
 import { median } from '../statistics.js';
+import { BareCluster } from './bare/cluster.js';
 import { type ClientRules, PRESENT_RULES, rulesOfCheckout } from './corral/client-rules.js';
 import { CorralCluster } from './corral/cluster.js';
 import { measureCounts } from './corral/counts.js';
@@ -57,7 +58,7 @@ export async function measureFleet(options: BenchOptions, progress: Progress): P
       `${versionOf('--etcd', etcd)}, with one lease for each process, and in the row "fleet" for each ${options.etcdLeases}.`,
     );
   const builds = buildsOf(options, notes);
-  if (builds.length === 0 && etcd === undefined) {
+  if (builds.length === 0 && etcd === undefined && !options.rows.includes(PROCESSES_ROW_NAME)) {
     throw new BenchUsageError('--systems leaves out corral, so the row "fleet" needs --baseline or --etcd');
   }
   for (const note of notes) progress(note);
@@ -103,12 +104,21 @@ async function addProcesses(
       });
     });
   }
-  if (etcd === undefined) return;
-  await results.add(title, 'etcd', async ({ directory, report }) => {
-    const cluster = await EtcdCluster.start(etcd, directory);
-    const urls = cluster.members.map(urlOf);
-    await measureProcesses(cluster, { ...run, report, sdk: undefined, urls }).finally(() => cluster.stop());
-  });
+  const addPeer = (
+    peer: 'etcd' | 'node',
+    peerSteps: readonly ProcessStep[],
+    start: (directory: string) => Promise<Cluster>,
+  ): Promise<void> =>
+    results.add(title, peer, async ({ directory, report }) => {
+      const cluster = await start(directory);
+      const urls = cluster.members.map(urlOf);
+      await measureProcesses(cluster, { ...run, peer, report, steps: peerSteps, urls }).finally(() => cluster.stop());
+    });
+  if (etcd !== undefined) await addPeer('etcd', steps, (directory) => EtcdCluster.start(etcd, directory));
+  // A bare server keeps no state, so it has nothing to recover.
+  const bareSteps = steps.filter((step) => step === 'rest' || step === 'release');
+  if (options.systems.includes('node') && bareSteps.length > 0)
+    await addPeer('node', bareSteps, (directory) => BareCluster.start(node, nodeArguments, directory));
 }
 
 async function addCluster(

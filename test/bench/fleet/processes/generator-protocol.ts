@@ -16,8 +16,9 @@ export interface GeneratorSetup {
   readonly processes: number;
   readonly urls: readonly string[];
   readonly times: LeaseTimes;
-  /** Without it, the servers are etcd's. */
-  readonly sdk: SdkSetup | undefined;
+  /** It is absent if the servers are those of a peer. */
+  readonly sdk?: SdkSetup;
+  readonly peer?: 'etcd' | 'node';
 }
 
 export type GeneratorCommand =

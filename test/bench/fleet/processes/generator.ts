@@ -1,12 +1,17 @@
 /** The program that runs one part of the fleet. A whole fleet has more sockets than one process may usually open. */
 import type { GeneratorAnswer, GeneratorCommand, GeneratorSetup } from './generator-protocol.js';
-import { ProcessFleet } from './process-fleet.js';
+import { ProcessFleet, type ProcessSystem } from './process-fleet.js';
 import { SdkClients } from './sdk-clients.js';
 
 const setup = JSON.parse(process.argv[2]!) as GeneratorSetup;
 const sdk = setup.sdk && (await SdkClients.load(setup.urls, setup.sdk));
-const clients = sdk ?? new (await import('./etcd3-clients.js')).Etcd3Clients(setup.urls, setup.times);
+const clients = sdk ?? (await loadPeerClients());
 const fleet = new ProcessFleet(clients, setup.processes, setup.team);
+
+async function loadPeerClients(): Promise<ProcessSystem> {
+  if (setup.peer === 'node') return new (await import('./bare-clients.js')).BareClients(setup.urls);
+  return new (await import('./etcd3-clients.js')).Etcd3Clients(setup.urls, setup.times);
+}
 
 const COMMANDS: Readonly<Record<GeneratorCommand, () => Promise<number | void>>> = {
   build: async () => {
