@@ -4,6 +4,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { rolldown } from 'rolldown';
 import { sourceCommit } from './commit.js';
+import { deferImports } from './defer-imports.js';
 import { noticesOf } from './notices.js';
 import { ROOT } from './packages.js';
 
@@ -22,6 +23,9 @@ const HIDDEN_IMPORTS = [
 /** The modules of these packages have no side effects, so a command loads only those that it uses, not all that an entry point exports. */
 const WITHOUT_SIDE_EFFECTS =
   /\/libs\/\w+\/(?:api|consul|failover|importers|live-config|presence|recipes|registry|sdk|serving|xds)\/dist\//;
+
+/** Nearly every command reads these modules. Left to itself, the bundler puts them into large chunks, which a command would then load. */
+const BASICS = /\/(?:primitives|timing)\/dist\/|\/live-config\/dist\/values\/documents\.js$/;
 
 /** Matches a module's reference to a file by a path relative to the module. */
 const FILE_BESIDE = /new URL\('(\.[^']+)', import\.meta\.url\)/g;
@@ -116,7 +120,14 @@ export async function bundleCommand(into, programs = {}) {
     // The command never starts the SDK's local mode, whose test kit is built after this bundle. Only the manual's examples use Express.
     external: [...NATIVE_PACKAGES, '@corral/sdk/testing', '@nestjs/platform-express'],
     treeshake: { moduleSideEffects: [{ test: WITHOUT_SIDE_EFFECTS, sideEffects: false }] },
-    plugins: [showHiddenImports, reflectMetadataFirst, onlyUsedValidators, fetchOnlyOnUse, filesBeside(copied)],
+    plugins: [
+      showHiddenImports,
+      reflectMetadataFirst,
+      onlyUsedValidators,
+      fetchOnlyOnUse,
+      filesBeside(copied),
+      deferImports,
+    ],
     // Nest imports optional packages that few of its users install, so unresolved imports are expected.
     onLog: (level, log, handle) => {
       if (!['UNRESOLVED_IMPORT', 'INEFFECTIVE_DYNAMIC_IMPORT'].includes(log.code)) handle(level, log);
@@ -127,6 +138,7 @@ export async function bundleCommand(into, programs = {}) {
     format: 'cjs',
     entryFileNames: '[name].cjs',
     chunkFileNames: '[name]-[hash].cjs',
+    codeSplitting: { groups: [{ name: 'basics', test: BASICS }] },
     dynamicImportInCjs: false,
     comments: false,
     minify: { mangle: false, compress: false, codegen: { removeWhitespace: true } },

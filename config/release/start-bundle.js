@@ -17,6 +17,7 @@ export function isBundleCurrent() {
     'node_modules/.package-lock.json',
     'apps/console/dist/web/index.html',
     'config/release/bundle.js',
+    'config/release/defer-imports.js',
   ];
   const bundledAtMs = changedAtMs(join(BUNDLE, 'corral.cjs'));
   return sources.every((file) => changedAtMs(join(ROOT, file)) <= bundledAtMs);

@@ -6,15 +6,26 @@ import type { ConnectionOptions } from '../ensemble/connection-options.js';
 import { spawnGuard } from '../grants/spawn-guard.js';
 import type { CommandHost } from './command-host.js';
 
+/** Few commands use the parts that are getters. The bundle loads an import when it is first read, so the others start without them. */
 const systemHost: CommandHost = {
   clock: HostClock.system,
   random: Math.random,
-  processes: systemProcesses,
-  addresses: ownHostAddresses,
-  httpGet,
-  httpPost,
+  get processes() {
+    return systemProcesses;
+  },
+  get addresses() {
+    return ownHostAddresses;
+  },
+  get httpGet() {
+    return httpGet;
+  },
+  get httpPost() {
+    return httpPost;
+  },
   writeError: (text) => void process.stderr.write(text),
-  probes: { commandProbe, grpcProbe, httpProbe, tcpProbe },
+  get probes() {
+    return { commandProbe, grpcProbe, httpProbe, tcpProbe };
+  },
   startGuard: spawnGuard,
 };
 

@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import * as nodeModule from 'node:module';
-import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
+import { type ChunkFunction, ChunkLoader } from './chunk-loader.js';
 import type { Program } from './program.js';
 
 /**
@@ -24,8 +24,17 @@ export function keepCompiledCode(program: Program): void {
   const flags = crc32(JSON.stringify([process.execArgv, process.env['NODE_OPTIONS']])).toString(16);
   const directory = openDirectory(dirname(file), join(`${process.version}-${process.arch}-${flags}`, program));
   if (directory === undefined) return;
-  new CompiledCode(directory).keep(file, { savesOnlyAtExit: program === 'supervisor' });
+  const code = new CompiledCode(directory);
+  code.keep({ savesOnlyAtExit: program === 'supervisor' });
+  const loader = new ChunkLoader(file, (chunk) => code.compile(chunk));
+  loader.install();
+  if (program !== 'command') return;
+  loader.deferImports();
+  setTimeout(() => loader.loadDeferredImports(), DEFER_MS).unref();
 }
+
+/** A command that runs for longer, such as a failover agent, loads the rest then, because an upgrade may replace the files under it. */
+const DEFER_MS = 2000;
 
 /** Beside the program, so that it goes with it; an image has it there. Users who may not write there have their own. */
 function openDirectory(programs: string, place: string): string | undefined {
@@ -52,8 +61,6 @@ const SAVE_AFTER_MS = 10_000;
 const SAVE_INTERVAL_MS = 100;
 const CHECKSUM_BYTES = 4;
 
-type LoadModule = (module: NodeJS.Module, file: string) => void;
-
 /** Compiled code of the program's own files, `.cjs`. Their names have a hash of their content, so that a file here never fits another one. */
 class CompiledCode {
   readonly #directory: string;
@@ -64,30 +71,22 @@ class CompiledCode {
     this.#directory = directory;
   }
 
-  /** Loads such files from now on. `main` is the program that asks. Saving takes memory that the process does not get back. */
-  keep(main: string, { savesOnlyAtExit = false } = {}): void {
-    // Node has no other way to load modules from code that is compiled already.
-    const extensions = createRequire(main).extensions as Record<string, LoadModule>;
-    const loadOther = extensions['.js'];
-    extensions['.cjs'] = (module, file) => {
-      if (dirname(file) === dirname(main)) this.#load(module, file);
-      else loadOther?.(module, file);
-    };
+  /** Saves what is compiled from now on. Saving takes memory that the process does not get back. */
+  keep({ savesOnlyAtExit = false } = {}): void {
     process.once('exit', () => {
       for (const place of [...this.#unsaved.keys()]) this.#save(place);
     });
     if (!savesOnlyAtExit) setTimeout(() => this.#saveOneByOne(), SAVE_AFTER_MS).unref();
   }
 
-  #load(module: NodeJS.Module, file: string): void {
+  compile(file: string): ChunkFunction {
     const place = join(this.#directory, `${basename(file)}.bin`);
     const cachedData = readChecked(place);
     // The files are ASCII.
     const source = `(function (exports, require, module, __filename, __dirname) { ${readFileSync(file, 'latin1')}\n})`;
     const script = new Script(source, { filename: file, ...(cachedData && { cachedData }) });
     if (cachedData === undefined || script.cachedDataRejected === true) this.#unsaved.set(place, script);
-    const run = script.runInThisContext() as (...args: unknown[]) => void;
-    run.call(module.exports, module.exports, createRequire(file), module, file, dirname(file));
+    return script.runInThisContext() as ChunkFunction;
   }
 
   #saveOneByOne(): void {

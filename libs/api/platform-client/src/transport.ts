@@ -57,7 +57,8 @@ type TransportOptions = Pick<PlatformClientOptions, 'createConnection' | 'tls'>;
 export class Transport {
   readonly #options: TransportOptions;
   readonly #timers: PlatformTimers;
-  readonly #pools: Readonly<Record<Scheme, http.Agent>>;
+  /** A pool is made at its first use, so that a command without TLS does not load it. */
+  readonly #pools: Partial<Record<Scheme, http.Agent>> = {};
   /** A name may have an address for each platform. Those that have failed come last, in the order of their failures. */
   readonly #failed = new Set<string>();
   readonly #addresses: LastKnown<LookupAddress>;
@@ -71,7 +72,6 @@ export class Transport {
       lookUp: (name, done) => dns.lookup(name, { all: true, hints: dns.ADDRCONFIG }, done),
       after: (ms, run) => void timersOf({ isBackground: true }, timers).setTimeout(run, ms),
     });
-    this.#pools = { http: this.#agent('http', true), https: this.#agent('https', true) };
   }
 
   /** Resolves when the head of the response has arrived. A name stands for all its addresses, so a failure that sent nothing tries the next. */
@@ -102,7 +102,7 @@ export class Transport {
 
   /** Returns the options with which a request uses the pool of connections to a URL. */
   poolOptions(url: string): object {
-    return { ...this.tls(), agent: this.#pools[schemeOf(url)] };
+    return { ...this.tls(), agent: this.#pool(schemeOf(url)) };
   }
 
   /**
@@ -125,7 +125,7 @@ export class Transport {
           cause instanceof TimeoutError ? cause : new NotSentError(cause.message.trim() || cause.code, { cause }),
         );
       };
-      const socket = this.#pools[scheme].createConnection(options, (error) => error && fail(error)) as
+      const socket = this.#pool(scheme).createConnection(options, (error) => error && fail(error)) as
         Socket | undefined;
       if (socket === undefined) return;
       const limit = (ms: number): void => {
@@ -163,7 +163,7 @@ export class Transport {
     const scheme = schemeOf(url);
     // A request that must not be repeated gets a new connection. A server may close an idle one just as it is reused, which would leave the
     // outcome unknown.
-    const agent = isIdempotent ? this.#pools[scheme] : this.#agent(scheme, false);
+    const agent = isIdempotent ? this.#pool(scheme) : this.#agent(scheme, false);
     return new Promise((resolve, reject) => {
       const request = openOutsideTraces(target, () =>
         ({ http, https })[scheme].request(url + target, { ...tls, agent, method, headers, signal }),
@@ -244,6 +244,10 @@ export class Transport {
     };
     this.#addresses.addressesOf(name, (error, found) => (error === null ? answer(found) : done(error, '')));
   };
+
+  #pool(scheme: Scheme): http.Agent {
+    return (this.#pools[scheme] ??= this.#agent(scheme, true));
+  }
 
   #agent(scheme: Scheme, keepAlive: boolean): http.Agent {
     const agent = new { http, https }[scheme].Agent({ keepAlive, keepAliveMsecs: KEEPALIVE_MS, lookup: this.#lookup });

@@ -9,6 +9,7 @@ export * from './config/start-reads.js';
 export * from './config/subscribe.js';
 export { isGuest, mayConsume, ownLane } from './connection/guest.js';
 export * from './connection/open-ports.js';
+export { type Credentials, credentialsOf } from './connection/credentials.js';
 export * from './connection/resolve-connection.js';
 export * from './connection/resolve-options.js';
 export * from './corral-options.js';

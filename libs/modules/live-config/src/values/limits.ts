@@ -10,6 +10,8 @@ export const limits = {
   documentsMax: 500,
   /** Changes in one release. They are limited because each may need its own check in the multi that publishes the release. */
   changesMax: 200,
+  /** How far ahead a change may be scheduled, and how long it may last until its revert. */
+  aheadMsMax: 366 * 86_400_000,
   /** Keys in one comparison, and edits of keys in one release. */
   keysMax: 20_000,
   /** Characters of the name of a key in an edit or a pattern. */

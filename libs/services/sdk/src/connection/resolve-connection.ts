@@ -10,8 +10,7 @@ import {
   type SharedApi,
   type SharedClient,
 } from '../corral-options.js';
-
-export type Credentials = Omit<PlatformOptions, 'url'>;
+import { type Credentials, credentialsOf, type Environment, valueOf } from './credentials.js';
 
 /** The platforms to use, with every default from the environment filled in. */
 export interface Platforms extends Credentials, Pick<ClientOptions, 'logger'> {
@@ -31,7 +30,6 @@ export type ThroughPlatforms = (Platforms | SharedApi) & CorralUses;
 /** These options name exactly one way of connecting. */
 export type ResolvedOptions = DirectOptions | ThroughPlatforms;
 
-type Environment = Readonly<Record<string, string | undefined>>;
 type Given = Partial<ClientOptions & SharedClient & SharedApi> & PlatformOptions & CorralUses;
 
 /** The platform of `corral serve` on this machine. */
@@ -70,19 +68,6 @@ export function resolveConnection(options: CorralOptions, environment: Environme
   if (given.token !== undefined) rejectConflicts(given, 'token', ['tokenFile']);
   return { ...without(given, SESSION_NAMES), url: urlsIn(url), ...credentials };
 }
-
-/** `CORRAL_TOKEN` takes precedence over `CORRAL_TOKEN_FILE`, so that an operator can use another token for one command in a pod. */
-export function credentialsOf(given: Credentials, environment: Environment): Credentials {
-  const token = given.tokenFile === undefined ? (given.token ?? valueOf(environment, 'CORRAL_TOKEN')) : undefined;
-  return {
-    token,
-    tokenFile: token === undefined ? (given.tokenFile ?? valueOf(environment, 'CORRAL_TOKEN_FILE')) : undefined,
-    caFile: given.caFile ?? valueOf(environment, 'CORRAL_CA_FILE'),
-    certFile: given.certFile ?? valueOf(environment, 'CORRAL_CERT_FILE'),
-  };
-}
-
-const valueOf = (environment: Environment, name: string): string | undefined => environment[name]?.trim() || undefined;
 
 /**
  * Throws if the settings suggest a deployment that lacks a variable. If such a deployment fell back to the local default, its pods would be

@@ -7,7 +7,8 @@ import {
 } from '@corral/platform-client';
 import { decodeText, messageOf } from '@corral/primitives';
 import { readFileSync } from 'node:fs';
-import type { Credentials, Platforms } from '../connection/resolve-connection.js';
+import type { Credentials } from '../connection/credentials.js';
+import type { Platforms } from '../connection/resolve-connection.js';
 
 /** The files of TLS are read again after this time, so that a rotated certificate needs no restart. */
 const REREAD_MS = 10_000;

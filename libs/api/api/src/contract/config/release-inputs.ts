@@ -1,5 +1,5 @@
 import type { SourceFormat } from '@corral/live-config';
-import { AHEAD_MS_MAX, limits, SOURCE_FORMATS, WATCH_MS_MAX, WATCH_MS_MIN } from '@corral/live-config/internal';
+import { limits, SOURCE_FORMATS, WATCH_MS_MAX, WATCH_MS_MIN } from '@corral/live-config/internal';
 import { pathFault } from '@corral/model';
 import { FastPath } from '../input/fast-path.js';
 import {
@@ -284,7 +284,7 @@ export class ReleaseChangeDto extends ReleaseNoteDto {
     description: 'Gives the keys their earlier values after this time, unless someone has changed them since',
     optional: true,
     min: 1000,
-    max: AHEAD_MS_MAX,
+    max: limits.aheadMsMax,
   })
   readonly forMs?: number;
 }

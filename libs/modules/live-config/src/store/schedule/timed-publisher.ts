@@ -40,10 +40,10 @@ import {
   switchesOf,
   withRequestedKeys,
 } from './timed-keys.js';
+import { limits } from '../../values/limits.js';
 import { describeTimed, ended, type TimedProposal } from './timed-proposals.js';
 
 const DURATION_MS_MIN = 1000;
-export const AHEAD_MS_MAX = 366 * 86_400_000;
 /** The clock of the caller may be behind, and a person needs a moment to confirm. */
 const PAST_MS_MAX = 60_000;
 /** How often a temporary change is planned again after a release of other keys. */
@@ -67,7 +67,7 @@ export class TimedPublisher {
   /** Validates a change against the present state, and stores it for `atMs`. @throws as `ConfigStore.publish` */
   async storeForLater(request: ReleaseRequest, atMs: number, signal: AbortSignal | undefined): Promise<TimedProposal> {
     const nowMs = this.#in.clock.wallClockMs();
-    checkWhole('atMs', atMs, 0, nowMs + AHEAD_MS_MAX);
+    checkWhole('atMs', atMs, 0, nowMs + limits.aheadMsMax);
     if (atMs < nowMs - PAST_MS_MAX) throw new InvalidInputError('the time', `${utcText(atMs)} has passed`);
     if ((request.emergency ?? request.fence) !== undefined)
       throw new InvalidInputError('a change for later', 'can have neither an emergency nor a fence');
@@ -284,7 +284,7 @@ export class TimedPublisher {
 
 /** A folder and a schema stand for a whole state, which a revert of keys cannot restore. @throws InvalidInputError */
 function checkMayHaveTime({ forMs, schemas = {}, source }: ReleaseRequest): void {
-  if (forMs !== undefined) checkWhole('forMs', forMs, DURATION_MS_MIN, AHEAD_MS_MAX);
+  if (forMs !== undefined) checkWhole('forMs', forMs, DURATION_MS_MIN, limits.aheadMsMax);
   if (source !== undefined || Object.keys(schemas).length > 0)
     throw new InvalidInputError('a change with a time', 'can have keys, documents or a file, but no folder or schema');
 }
