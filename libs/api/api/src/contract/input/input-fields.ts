@@ -1,3 +1,4 @@
+import { registerConstraints } from './pending-constraints.js';
 import { getMetadataStorage } from './validators.js';
 
 /** A class whose fields have decorators of class-validator. */
@@ -33,6 +34,7 @@ export function Converted(conversion: Conversion): PropertyDecorator {
 
 /** What class-validator has recorded for a class and its ancestors. */
 export function constraintsOf(inputClass: InputClass) {
+  registerConstraints(inputClass.prototype as object);
   return getMetadataStorage().getTargetValidationMetadatas(inputClass, '', false, false);
 }
 
