@@ -124,6 +124,14 @@ describe('corral', () => {
     expect(said.startsWith(hint)).toBe(true);
   });
 
+  it('CORRAL_URL is called useless neither by the doctor, which reads it, nor by a command with an address', async () => {
+    const environment = { CORRAL_URL: 'http://127.0.0.1:1' };
+    const saidBy = async (...words: string[]): Promise<string> => (await run(CORRAL, words, environment)).said;
+    expect(await saidBy('doctor')).not.toContain('CORRAL_URL has no effect');
+    expect(await saidBy('status', '127.0.0.1:1')).not.toContain('CORRAL_URL has no effect');
+    expect(await saidBy('status')).toContain('CORRAL_URL has no effect');
+  });
+
   it.each([
     ['sevre', "unknown command 'sevre'; did you mean serve?"],
     ['platform --sever a:1', "unknown option '--sever'; did you mean --server?"],

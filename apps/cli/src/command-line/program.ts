@@ -1,5 +1,5 @@
 import { Command, type CommandUnknownOpts, Help, type Option } from '@commander-js/extra-typings';
-import { passContext } from '../contexts/choose-context.js';
+import { addressArgumentOf, passContext } from '../contexts/choose-context.js';
 import { CONNECTION_HEADING } from '../ensemble/connection-options.js';
 import { viaPlatform } from '../platform/platform-options.js';
 import type { CommandLine } from './command-table.js';
@@ -104,10 +104,12 @@ function withConnectionLast<T extends Option | Command | CommandUnknownOpts>(
 /** Says so when the environment seems to name an ensemble, but the command is going to use the default one. */
 function reportIgnoredVariable(command: CommandUnknownOpts): void {
   const takesServer = command.options.some((option) => option.attributeName() === 'server');
-  if (!takesServer || (command.getOptionValue('server') ?? command.getOptionValue('chosenContext')) !== undefined)
-    return;
+  const address: unknown =
+    command.getOptionValue('server') ?? command.getOptionValue('chosenContext') ?? addressArgumentOf(command);
+  if (!takesServer || address !== undefined) return;
   const { CORRAL_SERVER, CORRAL_URL } = process.env;
-  if (command.options.some((option) => option.long === '--url')) {
+  // The doctor has no flag for a platform, but asks that of CORRAL_URL about the services.
+  if (command.name() === 'doctor' || command.options.some((option) => option.long === '--url')) {
     if (CORRAL_URL || command.getOptionValue('url') !== undefined) return;
   } else if (CORRAL_URL && !CORRAL_SERVER) {
     console.error('corral: CORRAL_URL has no effect; this command connects to the ensemble, named by CORRAL_SERVER');

@@ -32,10 +32,21 @@ const READS = new Set([
 /** The arguments of these commands name servers, or a file that does. */
 const ADDRESS_ARGUMENTS = new Set(['corral status', 'corral doctor']);
 /** These commands choose later, once they know all their addresses. A bootstrap file is for another program, and takes no context. */
-const DEFERRED = new Set(['corral run', 'corral shell', 'config diff', 'config promote-keys', 'mesh bootstrap']);
+const DEFERRED = new Set([
+  'corral run',
+  'corral shell',
+  'config copy',
+  'config diff',
+  'config promote-keys',
+  'mesh bootstrap',
+]);
 
 const pathOf = (command: CommandUnknownOpts): string => `${command.parent?.name()} ${command.name()}`;
 const takes = (command: CommandUnknownOpts, flag: string): boolean => command.options.some(({ long }) => long === flag);
+
+/** Returns the argument with which a command names its servers, if it has one. */
+export const addressArgumentOf = (command: CommandUnknownOpts): string | undefined =>
+  ADDRESS_ARGUMENTS.has(pathOf(command)) ? command.args[0] : undefined;
 
 /** A flag wins over a variable, and a variable over the current context. @throws UsageError */
 export function chooseContext({ context: named, server, url }: PlatformOptions): ChosenContext | undefined {
@@ -65,7 +76,7 @@ export function passContext(command: CommandUnknownOpts): void {
 /** Gives a command its context, and prints its target. @throws UsageError */
 export function applyContext(command: CommandUnknownOpts): void {
   const options = command.opts() as PlatformOptions & { readonly meshPlatform?: unknown };
-  const argument = ADDRESS_ARGUMENTS.has(pathOf(command)) ? command.args[0] : undefined;
+  const argument = addressArgumentOf(command);
   const chosenContext = chooseContext({ ...options, server: options.server ?? argument });
   const takesUrl = takes(command, '--url');
   if (chosenContext !== undefined) {

@@ -1,4 +1,5 @@
 import { InvalidOptionError } from '@corral/client';
+import { isLoopback } from '@corral/primitives';
 import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { Exit } from '../../command.js';
 import { type Facts, type Finding, summaryOf } from '../../doctor/facts.js';
@@ -33,6 +34,7 @@ export const doctor: DefineCommand = (command) =>
       }),
     )
     .action(async (file, options) => {
+      if (file === undefined) noteUncheckedMembers(options);
       const facts = await survey(file, options);
       const findings = [
         ...judge(facts, Date.now()),
@@ -41,6 +43,16 @@ export const doctor: DefineCommand = (command) =>
       await show(options, { findings }, () => textOf(findings));
       if (findings.some(({ severity }) => severity === 'problem')) throw new Exit();
     });
+
+/** A platform's URL does not lead to its members, so a user who has named only a remote platform gets findings about this machine. */
+function noteUncheckedMembers(options: ConnectionOptions): void {
+  const isRemote = (url: string): boolean =>
+    URL.canParse(url) && !isLoopback(new URL(url).hostname.replace(/^\[|\]$/g, ''));
+  if (namesServer(options) || platformUrlsOf(options)?.some(isRemote) !== true) return;
+  console.error(
+    "corral: checking the services of CORRAL_URL, but the servers of this machine; set CORRAL_SERVER to check that platform's members",
+  );
+}
 
 async function survey(file: string | undefined, options: ConnectionOptions): Promise<Facts> {
   const { auth, connect, tls } = connectOptionsOf(options);
