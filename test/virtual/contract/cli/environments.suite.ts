@@ -146,6 +146,38 @@ export function environmentsSuite(stage: CliStage): void {
     );
   });
 
+  it('copies between contexts, but no key that belongs to its environment', async () => {
+    await stage.result(publish(stage.client, `${name}/web`, 'host: a\n'));
+    expect(await run(`config copy staging:${name}/web prod:shop/${name}`)).toContain(`target: prod (${url})`);
+    expect(await run(`config history shop/${name}`)).toContain(`copy of staging:${name}/web 1`);
+    await stage.result(new ConfigStore(stage.client).setPolicy(name, { environmentKeys: ['host'] }));
+    await run(`context set admin --url ${url} --token-file ${stage.file('ada')}`);
+    expect(await run(`config copy staging:${name}/web admin:${name}/api`)).toContain('host belongs to its environment');
+  });
+
+  it('copies or replaces secrets between contexts only on request, and encrypts them with the keys of the target', async () => {
+    process.env['CORRAL_CONFIG_KEYS'] = `staging:${Buffer.alloc(32, 9).toString('base64')}`;
+    process.env['CORRAL_SERVER'] = 'test-ensemble:2181';
+    await run('context set staging --from-env');
+    delete process.env['CORRAL_CONFIG_KEYS'];
+    delete process.env['CORRAL_SERVER'];
+    await run(`config set ${name}/web word={encrypt}hunter2 --context staging`);
+    const copy = `config copy staging:${name}/web shop/${name}`;
+    const requests = jest.spyOn(PlatformClient.prototype, 'request');
+    expect(await run(`${copy} --dry-run`)).toMatch(/^1 .*main of staging:.* has secrets.*--with-secrets/s);
+    expect(JSON.stringify(requests.mock.calls)).not.toContain('hunter2');
+    expect(await run(`${copy} --with-secrets`)).toMatch(/^0 (?!.*hunter2)/s);
+    expect(await run(`config get shop/${name} main`)).toContain('{aes-gcm:1}');
+    const subscription = await stage.result(subscribe(stage.client, `shop/${name}`, { keys: stage.keys }));
+    expect(subscription.current.get('word')).toBe('hunter2');
+    await stage.result(subscription.close());
+
+    await run(`config set ${name}/plain port=1 --document other --context staging`);
+    const plain = `config copy staging:${name}/plain shop/${name}`;
+    expect(await run(`${plain} --prune`)).toMatch(/^1 .*main of prod:.* has secrets.*--with-secrets/s);
+    expect(await run(plain)).toMatch(/^0 /);
+  });
+
   it("promotes from one environment's profile to that of the other, and still creates any other profile", async () => {
     const promote = `config promote-keys staging:${name}/web shop/${name} --all --profiles`;
     await run(`config set ${name}/web port=2 added=1 --profile dev --context staging`);
