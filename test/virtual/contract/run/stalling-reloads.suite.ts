@@ -1,7 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { FailoverGroup } from '@corral/failover';
 import { Registry } from '@corral/registry';
-import { readFileSync } from 'node:fs';
-import { type CliStage, type Via, VIAS } from '../cli/cli-stage.js';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { type CliStage, type Token, type Via, VIAS } from '../cli/cli-stage.js';
+import type { TestCommand } from '../cli/test-command.js';
 import { Replicas } from './replicas.js';
 
 const LOAD_MS = 12_000;
@@ -42,6 +45,47 @@ export function stallingReloadsSuite(stage: CliStage): void {
     return { app, listed, loadsUntilMs, isLoading: (id: string) => stage.nowMs < (loadsUntilMs.get(id) ?? 0) };
   }
 
+  /** Replicas of gunicorn without configuration, whose only file comes from a template. */
+  async function startCallers(via: Via, service: string, template: string, firstPort = 10_000, token?: Token) {
+    const loadsUntilMs = new Map<string, number>();
+    const ids = [firstPort, firstPort + 1].map(String);
+    const fileOf = (id: string): string => stage.file(`${service}-${id}.txt`);
+    stage.programs.set('gunicorn', (program) => {
+      const id = program.command[1]!;
+      program.handlers.SIGHUP = () => void loadsUntilMs.set(id, stage.nowMs + 6000);
+      program.handlers.SIGHUP();
+      stage.listeners.set(Number(id), () => {
+        if (stage.nowMs < loadsUntilMs.get(id)! || readFileSync(fileOf(id), 'utf8').includes('sick'))
+          throw new Error('no answer');
+      });
+    });
+    writeFileSync(fileOf('template'), template);
+    const commands = ids.map((id): TestCommand => {
+      const options = `--service ${service} --id ${id} --address 127.0.0.1 --port ${id} --check /health --reload SIGHUP`;
+      return stage.start(via, `run ${options} --template ${fileOf('template')}:${fileOf(id)} -- gunicorn ${id}`, token);
+    });
+    const registry = new Registry(stage.client);
+    const serving = async (): Promise<string[]> =>
+      (await registry.instances(service)).filter(({ status }) => status === 'UP').map(({ id }) => id);
+    await stage.becomes(async () => (await serving()).sort(), ids);
+    return {
+      statuses: async () => (await stage.result(registry.instances(service))).map(({ status }) => status),
+      texts: () => ids.map((id) => readFileSync(fileOf(id), 'utf8')),
+      reloads: () => commands.map(({ process }) => process.signals.length),
+      async expectServedFor(seconds: number): Promise<void> {
+        for (let second = 0; second < seconds; second += 1) {
+          await stage.pass(1000);
+          const listed = await stage.result(serving());
+          expect([listed.length > 0, listed.filter((id) => stage.nowMs < loadsUntilMs.get(id)!)]).toEqual([true, []]);
+        }
+      },
+    };
+  }
+
+  const idsOf = (service: string): string => `{{ services.${service} | map: 'id' | join }}`;
+  const register = (service: string, id: string): Promise<unknown> =>
+    stage.result(new Registry(stage.newClient()).register({ service, id, address: '127.0.0.1', port: 1 }));
+
   /** As Spring does, the program binds the keys of its file to an object, and validates that afterwards. */
   async function startSpring(via: Via) {
     const app = new Replicas(stage);
@@ -64,7 +108,62 @@ export function stallingReloadsSuite(stage: CliStage): void {
     return { app, beans, starts: () => app.commands.map(({ processes }) => processes.length) };
   }
 
+  it('gives each gunicorn a short time slot for a change of instances, if its token may take no lock', async () => {
+    const pricing = stage.newName();
+    const callers = await startCallers('platform', stage.newName(), idsOf(pricing), 10_000, 'team-without-locks');
+    await register(pricing, 'new');
+    await callers.expectServedFor(35);
+    expect(callers.texts()).toEqual(['new', 'new']);
+  });
+
+  it('comes to rest if two services of gunicorn list each other', async () => {
+    const [billing, orders, pricing] = [stage.newName(), stage.newName(), stage.newName()];
+    const first = await startCallers('platform', billing, idsOf(orders) + idsOf(pricing));
+    const second = await startCallers('platform', orders, idsOf(billing), 10_002);
+    await stage.pass(40_000);
+    const before = [first.reloads().map((count) => count + 1), second.reloads()];
+    await register(pricing, 'new');
+    await stage.pass(40_000);
+    expect([first.reloads(), second.reloads()]).toEqual(before);
+  });
+
+  it('does not hold up the list that repairs a gunicorn', async () => {
+    const pricing = stage.newName();
+    const template = `{% if services.${pricing}.size == 1 %}sick{% endif %}`;
+    const callers = await startCallers('platform', stage.newName(), template);
+    await register(pricing, 'a');
+    await stage.until('both have the list', async () => callers.texts().every((text) => text === 'sick'));
+    await stage.pass(20_000);
+    expect(await callers.statuses()).toEqual(['DOWN', 'DOWN']);
+    await register(pricing, 'b');
+    await stage.pass(20_000);
+    expect(await callers.statuses()).toEqual(['UP', 'UP']);
+  });
+
+  it('gives gunicorn the new active of a group without a wait for its turn', async () => {
+    const [pricing, database] = [stage.newName(), stage.newName()];
+    const template = `${idsOf(pricing)} {{ groups.${database}.active.id | default: 'none' }}`;
+    const callers = await startCallers('platform', stage.newName(), template);
+    await register(pricing, 'new');
+    await stage.pass(1000);
+    const group = new FailoverGroup(stage.newClient(), database, { id: 'db-1', address: '127.0.0.2:5432' });
+    void group.run(async ({ signal }) => void (await once(signal, 'abort')));
+    await stage.pass(3000);
+    expect(callers.texts()).toContain('new db-1');
+  });
+
   describe.each(VIAS)('through the %s', (via) => {
+    it('reloads gunicorn in turn for a change of instances', async () => {
+      const pricing = stage.newName();
+      const callers = await startCallers(via, stage.newName(), idsOf(pricing));
+      await register(pricing, 'new');
+      await callers.expectServedFor(30);
+      expect([callers.texts(), await callers.statuses()]).toEqual([
+        ['new', 'new'],
+        ['UP', 'UP'],
+      ]);
+    });
+
     it('refreshes Spring for a new or changed key, and restarts it for a removed one', async () => {
       const { app, beans, starts } = await startSpring(via);
       await app.allRun(await app.release({ state: 'two', percent: 5 }));

@@ -15,6 +15,7 @@ import type { ErrorSources, Program } from './program.js';
 import type { RejectionRetry } from './rejection-retry.js';
 import { numbersOf, type Release, type ReleaseTarget } from './release.js';
 import { Reloader } from './reload/reloader.js';
+import { RELOADING } from './reload/reloading-instance.js';
 
 const SIDECAR_POLL_MS = 250;
 /** Calls outlast a shorter stall in the listen queue, so taking turns would only delay the release. */
@@ -51,6 +52,13 @@ export interface DeliveryParts {
   readonly drained: AbortSignal;
 }
 
+interface ChangeSignals {
+  /** A release has this signal, which aborts when a newer one replaces it. */
+  readonly superseded?: AbortSignal;
+  /** A change of instances has this signal, which aborts when a failover group has a new active. */
+  readonly takeover?: AbortSignal;
+}
+
 /** Puts releases and changes of instances into effect, one at a time. A change that the program does not survive is undone. */
 export class Delivery implements ReleaseTarget {
   readonly #parts: DeliveryParts;
@@ -75,6 +83,8 @@ export class Delivery implements ReleaseTarget {
   #queue: Promise<unknown> = Promise.resolve();
   #queued = 0;
   #isRefreshQueued = false;
+  /** Aborts when a failover group has a new active, and is replaced when the refresh for that begins. */
+  #takeover = new AbortController();
   #retry: unknown;
   #hasBegun = false;
   /** Whether the program has failed since the last change, so that a reload may not be enough to restore it. */
@@ -94,6 +104,16 @@ export class Delivery implements ReleaseTarget {
   get #isSlowToReload(): boolean {
     const { options, program } = this.#parts;
     return isStalledByReload(options) && program.loadMs >= STALL_MS_MIN;
+  }
+
+  get #reloadsInTurn(): boolean {
+    const { maxUnavailable } = this.#parts.options;
+    return this.#isSlowToReload && !('percent' in maxUnavailable && maxUnavailable.percent >= 100);
+  }
+
+  /** Whether the program leaves service to load new files. */
+  get drainsToLoad(): boolean {
+    return this.#parts.options.reload.kind === 'restart' || this.#reloadsInTurn;
   }
 
   /** Whether the program has a key that the release lacks, and that a reload would leave in effect. */
@@ -124,7 +144,7 @@ export class Delivery implements ReleaseTarget {
       const before = this.#current?.release;
       if (before === undefined) await this.#start(release, superseded);
       else if (options.once) throw new Error('the configuration is delivered only once');
-      else await this.#change(release, stopping, superseded);
+      else await this.#change(release, stopping, { superseded });
       this.#parts.discovery.loadedFirst(this.#outcome === 'applied');
       if (options.config === undefined || before?.revision === release.revision) return this.#outcome;
       if (release.revision === '0.0') options.logger('warn', 'the application has no configuration yet');
@@ -139,8 +159,9 @@ export class Delivery implements ReleaseTarget {
   }
 
   /** Puts the current release into effect again, as when what its templates list has changed. */
-  refresh(): void {
+  refresh(isTakeover = false): void {
     const { drained, options, stopping } = this.#parts;
+    if (isTakeover) this.#takeover.abort();
     if (this.#isRefreshQueued || options.once) return;
     this.#isRefreshQueued = true;
     options.host.clock.clearTimeout(this.#retry);
@@ -149,16 +170,19 @@ export class Delivery implements ReleaseTarget {
       // Changes that arrive during this wait go into the same reload.
       await this.#reloader.waitForInterval(signal);
       this.#isRefreshQueued = false;
+      const takeover = this.#takeover.signal;
+      if (takeover.aborted) this.#takeover = new AbortController();
       const release = this.#current?.release;
       const loaded = this.#parts.discovery.rendering();
       if (signal.aborted) return loaded(false);
       if (release === undefined) return;
       try {
-        await this.#change(release, signal);
+        await this.#change(release, signal, { takeover });
         loaded(this.#outcome === 'applied');
         this.#backoff.reset();
       } catch (cause) {
-        if (signal.aborted) return;
+        // A takeover that has ended the wait for a turn has queued the next refresh.
+        if (signal.aborted || (takeover.aborted && cause === takeover.reason)) return;
         const error = withoutSecrets(messageOf(cause), release);
         options.logger('warn', 'failed to apply a change of instances; keeping the previous files', { error });
         // Repeated restarts would do more harm than an outdated list.
@@ -287,8 +311,7 @@ export class Delivery implements ReleaseTarget {
     await program.confirm(this.#trial('reload'), stopping);
   }
 
-  /** `superseded` is absent for a change of instances. */
-  async #change(release: Release, signal: AbortSignal, superseded?: AbortSignal): Promise<void> {
+  async #change(release: Release, signal: AbortSignal, { superseded, takeover }: ChangeSignals): Promise<void> {
     const { options, outputs, program, rejectionRetry, stagger } = this.#parts;
     const validated = superseded && this.#validated?.revision === release.revision ? this.#validated.output : undefined;
     // If instances have changed since the validation, that is no fault of the release. The queued refresh reports it.
@@ -302,8 +325,10 @@ export class Delivery implements ReleaseTarget {
       ]),
     );
     const inTurn = async (take: 'takeTurn' | 'takeTurnUnlessDrained', change: () => Promise<void>): Promise<void> => {
-      const restart = { from: numbersOf(this.#current!.release), to: numbersOf(release) };
-      const signals = [signal, ...(superseded ? [superseded] : [])];
+      const isForList = take === 'takeTurn' && takeover !== undefined;
+      const loadMsMax = isForList ? this.#loadMsMax : undefined;
+      const restart = { from: numbersOf(this.#current!.release), to: numbersOf(release), loadMsMax };
+      const signals = [signal, ...(superseded ? [superseded] : []), ...(isForList ? [takeover] : [])];
       const endTurn = await withLimit(options.host.clock, Infinity, signals, (over) => stagger[take](restart, over));
       try {
         output = await prepare();
@@ -323,9 +348,9 @@ export class Delivery implements ReleaseTarget {
       await inTurn('takeTurnUnlessDrained', () => this.#restart(output, superseded));
     } else if (outputs.differ(output)) {
       if (keepsRemovedKeys(options)) for (const key of keysOf(release)) this.#reloadedKeys.add(key);
-      // An outdated list of instances fails more calls than a stall does, so only a release waits for a turn.
-      const isUnlimited = 'percent' in options.maxUnavailable && options.maxUnavailable.percent >= 100;
-      const needsTurn = superseded !== undefined && !isUnlimited && this.#isSlowToReload;
+      // A list does not wait if the program gets no calls, or if all its calls to a former active fail.
+      const mayWait = takeover === undefined || (program.isInService && !takeover.aborted);
+      const needsTurn = mayWait && this.#reloadsInTurn;
       if (!needsTurn) await program.changing(() => this.#reload(output, signal, superseded));
       else await inTurn('takeTurn', () => this.#reloadOutOfService(output, signal, superseded));
     }
@@ -390,15 +415,31 @@ export class Delivery implements ReleaseTarget {
   }
 
   /** Sends the calls to the other replicas meanwhile. A lone replica stays registered, because a late answer is better than none. */
-  async #reloadOutOfService(output: Output, signal: AbortSignal, superseded: AbortSignal): Promise<void> {
+  async #reloadOutOfService(output: Output, signal: AbortSignal, superseded: AbortSignal | undefined): Promise<void> {
     const { program, stagger, stopping } = this.#parts;
-    if (!(await stagger.hasStandIn(signal))) return this.#reload(output, signal, superseded);
-    await program.drain(stopping);
+    const isRelease = superseded !== undefined;
+    const hasStandIn = await stagger.hasStandIn(signal);
+    if (hasStandIn) await program.drain(stopping, isRelease ? undefined : RELOADING);
     try {
       await this.#reload(output, signal, superseded);
+      if (!isRelease) await this.#awaitLoad();
     } finally {
-      if (!stopping.aborted) await program.enter();
+      if (hasStandIn && !stopping.aborted) await program.enter();
     }
+  }
+
+  /** Waits until the program answers again. A failure undoes nothing and ends the wait early, because the next list may be its repair. */
+  async #awaitLoad(): Promise<void> {
+    const { options, program, stopping } = this.#parts;
+    // Without evidence of the reload, the first checks may be answered by the old workers.
+    const minHealthyMs = this.#outcome === 'applied' ? 0 : options.timing.minHealthyMs;
+    await program.confirm({ minHealthyMs, timeoutMs: this.#loadMsMax }, stopping).catch(() => undefined);
+  }
+
+  /** How long a reload for a change of instances may keep its turn. */
+  get #loadMsMax(): number {
+    const { options, program } = this.#parts;
+    return Math.min(2 * program.loadMs, options.timing.startTimeoutMs);
   }
 
   async #reload(output: Output, signal: AbortSignal, superseded: AbortSignal | undefined): Promise<void> {

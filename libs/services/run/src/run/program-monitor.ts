@@ -6,6 +6,7 @@ import { endsWithin, type HostClock, pauseUnlessAborted, withLimit } from '@corr
 import type { RunOptions, Timing } from './options.js';
 import { activityOf } from './program-activity.js';
 import type { Registrar } from './registrar.js';
+import { RELOADING } from './reload/reloading-instance.js';
 
 const THRESHOLDS = { rise: 2, fall: 3 };
 const STARTING_INTERVAL_MS = 250;
@@ -49,6 +50,7 @@ export class ProgramMonitor {
   readonly #activity: () => InstanceActivity | undefined;
   #monitoring: AbortController | undefined;
   #isInService = false;
+  #firstPassMs: number | undefined;
 
   constructor(
     registrar: Registrar | undefined,
@@ -77,6 +79,11 @@ export class ProgramMonitor {
     return this.#isInService;
   }
 
+  /** How long the process needed to pass its first check, once it has. */
+  get firstPassMs(): number | undefined {
+    return this.#firstPassMs;
+  }
+
   /** Registers the process as soon as it is healthy. Resolves after the first check and, if that check passed, after the registration. */
   enter(): Promise<void> {
     if (this.#monitoring !== undefined) return Promise.resolve();
@@ -85,13 +92,13 @@ export class ProgramMonitor {
   }
 
   /** Tells consumers to send nothing new, and waits until they have confirmed that and the program is idle, or for the drain time. */
-  async drain(skip: AbortSignal): Promise<void> {
+  async drain(skip: AbortSignal, reason?: string): Promise<void> {
     this.#stopMonitoring();
     if (this.#registrar?.isRegistered !== true) return this.leave();
     const { drainMs, hasWholeShutdown, shutdownTimeoutMs } = this.#timing;
     const limitMs = shutdownTimeoutMs ?? SHUTDOWN_TIMEOUT_MS_DEFAULT;
     const graceMs = drainMs ?? Math.min(FIXED_WAIT_MS, limitMs);
-    await endsWithin(this.#clock, graceMs, this.#registrar.set('DRAINING'), skip);
+    await endsWithin(this.#clock, graceMs, this.#registrar.set('DRAINING', reason), skip);
     if (drainMs !== undefined) return pauseUnlessAborted(this.#clock, drainMs, skip);
     const { awaitDrain } = await import('./await-drain.js');
     const ask = this.#registrar.confirmations;
@@ -126,6 +133,7 @@ export class ProgramMonitor {
     const { checkIntervalMs, checkTimeoutMs } = this.#timing;
     let state: HealthState | undefined;
     let waitedMs = 0;
+    const startedMs = this.#clock.nowMs();
     while (!signal.aborted) {
       let error = await failureOf(this.#clock, this.#check, checkTimeoutMs, signal);
       if (state === undefined) error ??= await failureOf(this.#clock, this.#loadCheck, checkTimeoutMs, signal);
@@ -133,7 +141,10 @@ export class ProgramMonitor {
       const before = state?.health;
       if (state !== undefined) state = stepHealth(state, error === undefined, THRESHOLDS);
       else if (error === undefined) state = { health: 'passing', against: 0 };
+      // Some callers keep a reloading instance in their lists, so one that does not come back must say so.
+      else if (this.#registrar?.reason === RELOADING) void this.#registrar.set('DOWN', error);
       this.#isInService = state?.health === 'passing';
+      if (this.#isInService) this.#firstPassMs ??= this.#clock.nowMs() - startedMs;
       this.#listener.onHealth(error === undefined && this.#isInService);
       if (state?.health === before || this.#registrar === undefined) onChecked();
       else void this.#registrar.set(error === undefined ? 'UP' : 'DOWN', error).then(onChecked);

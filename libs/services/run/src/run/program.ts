@@ -95,7 +95,12 @@ export class Program {
 
   /** The longest time that the program has needed to pass its check after a start or a reload. */
   get loadMs(): number {
-    return this.#loadMs;
+    return Math.max(this.#loadMs, this.#parts.monitor?.firstPassMs ?? 0);
+  }
+
+  /** Whether the program is monitored, and has passed its check without turning unhealthy or draining since. */
+  get isInService(): boolean {
+    return this.#parts.monitor?.isInService === true;
   }
 
   /** Forgets the fault, unless the process is down. */
@@ -138,10 +143,10 @@ export class Program {
     if (this.exit === undefined) await this.#parts.monitor?.enter();
   }
 
-  async drain(skip: AbortSignal): Promise<void> {
+  async drain(skip: AbortSignal, reason?: string): Promise<void> {
     if (this.exit !== undefined) return;
     await withLimit(this.#clock, Infinity, [skip, this.#alive.signal], async (over) =>
-      this.#parts.monitor?.drain(over),
+      this.#parts.monitor?.drain(over, reason),
     );
   }
 

@@ -39,7 +39,7 @@ export class Registrar {
   /** Aborts when the present registration ends. */
   #reporting = new AbortController();
   #wanted: InstanceStatus | undefined;
-  /** Why the wanted status is DOWN. It travels as metadata, which every release stores and passes on. */
+  /** Why the wanted status is not UP. It travels as metadata, which every release stores and passes on. */
   #reason: string | undefined;
   #written: InstanceStatus | undefined;
   #registration: Registration | undefined;
@@ -71,11 +71,17 @@ export class Registrar {
     return this.#written !== undefined;
   }
 
+  /** Why the wanted status is not UP, if a reason was given. */
+  get reason(): string | undefined {
+    return this.#reason;
+  }
+
   /** Sets the wanted status, or deregisters with `undefined`. Resolves when the registry has the change, or seems unreachable. */
   set(status: InstanceStatus | undefined, reason?: string): Promise<void> {
+    const reasonBefore = this.#reason;
     this.#reason = reason?.replaceAll('\0', ' ').slice(0, REASON_LENGTH_MAX);
     this.#incarnation = status && (this.#incarnation ?? this.#nextIncarnation());
-    if (status !== this.#wanted) {
+    if (status !== this.#wanted || this.#reason !== reasonBefore) {
       this.#wanted = status;
       if (this.#settled.signal.aborted) this.#settled = new AbortController();
       this.#status.set(status);
@@ -128,8 +134,8 @@ export class Registrar {
     const { instance, registry, traffic } = this.#parts;
     const incarnation = this.#incarnation;
     if (status !== undefined && incarnation === this.#registered) {
-      const hasReason = this.#reason !== undefined || this.#written === 'DOWN';
-      const { 'corral-reason': _old, ...others } = this.#registration?.instance.metadata ?? {};
+      const { 'corral-reason': old, ...others } = this.#registration?.instance.metadata ?? {};
+      const hasReason = (this.#reason ?? old) !== undefined || this.#written === 'DOWN';
       const metadata = { ...others, ...(this.#reason && { 'corral-reason': this.#reason }) };
       return this.#registration?.update({ status, ...(hasReason && { metadata }) }, { signal });
     }

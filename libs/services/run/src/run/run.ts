@@ -225,9 +225,12 @@ export class Run {
     this.#discovery = new Discovery(
       { ...options, caller: options.caller && { ...options.caller, incarnation: this.#incarnation } },
       this.#staleness,
-      () => {
-        delivery.refresh();
-        rejectionRetry.instancesChanged();
+      {
+        onChange: (isTakeover) => {
+          delivery.refresh(isTakeover);
+          rejectionRetry.instancesChanged();
+        },
+        drainsToLoad: () => delivery.drainsToLoad,
       },
     );
     const delivery: Delivery = new Delivery({

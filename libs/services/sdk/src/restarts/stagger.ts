@@ -18,6 +18,8 @@ export type EndTurn = () => Promise<unknown>;
 export interface Restart {
   readonly from: ReleaseNumbers;
   readonly to: ReleaseNumbers;
+  /** The longest time from the end of the drain until the replica serves again. By default, that follows from the timeouts. */
+  readonly loadMsMax?: number | undefined;
 }
 
 type PutOff = 'drained' | 'last-serving';
@@ -199,8 +201,8 @@ export class Stagger {
       return pauseUnlessAborted(host.clock, host.random() * RANDOM_DELAY_MS_MAX, signal);
     }
     const limit = this.#limitFor(replicas.length);
-    const restartMsMax =
-      (timing.drainMs ?? USUAL_DRAIN_MS) + timing.stopTimeoutMs + timing.startTimeoutMs + timing.minHealthyMs;
+    const loadMsMax = restart.loadMsMax ?? timing.stopTimeoutMs + timing.startTimeoutMs + timing.minHealthyMs;
+    const restartMsMax = (timing.drainMs ?? USUAL_DRAIN_MS) + loadMsMax;
     const turnAtMs = host.clock.nowMs() + Math.floor(replicas.indexOf(this.#id) / limit) * restartMsMax;
     while (host.clock.nowMs() < turnAtMs && !signal.aborted) {
       const lagging = await this.#lagging(restart, signal).catch((): string[] => []);

@@ -10,6 +10,7 @@ import { keepTrying, pauseUnlessAborted } from '@corral/timing';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { RunOptions } from '../options.js';
+import { withoutReloadDrain } from '../reload/reloading-instance.js';
 import type { StalenessLog } from '../staleness-log.js';
 
 /** How long a start waits for the servers before it uses the local copy. */
@@ -41,6 +42,14 @@ type DiscoveryOptions = Pick<
 >;
 type Views = Partial<Record<Subject, unknown>>;
 
+/** The program for which the templates are rendered. */
+export interface TemplateReader {
+  /** Called when the templates must be rendered again. `isTakeover` says that a failover group has a new active. */
+  readonly onChange: (isTakeover: boolean) => void;
+  /** Whether the program leaves service to load new files. */
+  readonly drainsToLoad: () => boolean;
+}
+
 interface Watch {
   readonly end: AbortController;
   /** Aborts with the first answer, or a denial. */
@@ -55,13 +64,13 @@ export class Discovery {
   readonly #options: DiscoveryOptions;
   readonly #reach: Reach;
   readonly #staleness: StalenessLog;
-  readonly #onChange: () => void;
+  readonly #reader: TemplateReader;
   readonly #copy: LocalCopy<Views> | undefined;
   readonly #watches = new Map<Subject, Watch>();
   #saved: Promise<Views | undefined> | undefined;
   #isClosed = false;
 
-  constructor(options: DiscoveryOptions, staleness: StalenessLog, onChange: () => void) {
+  constructor(options: DiscoveryOptions, staleness: StalenessLog, reader: TemplateReader) {
     const { api, caller, config, host, isCorralLocal = true, localCopy, logger } = options;
     this.#reach = new Reach(host.clock, {
       name: () => caller?.host ?? ownHostName(),
@@ -72,7 +81,7 @@ export class Discovery {
       this.#reach.useConfig({ ...config, statusOf: (scope, call) => api.config.status(scope, call) });
     this.#staleness = staleness;
     this.#options = options;
-    this.#onChange = onChange;
+    this.#reader = reader;
     if (localCopy === undefined) return;
     this.#copy = new LocalCopy<Views>({
       store: new FileCopy(join(localCopy, 'instances.json')),
@@ -175,7 +184,7 @@ export class Discovery {
 
   async #followGroup(group: string, watch: Watch, options: WatchOptions): Promise<void> {
     for await (const { active, stale } of this.#options.api.failover.watch({ group }, options)) {
-      if (!stale || watch.value === undefined) this.#set(watch, groupView(active));
+      if (!stale || watch.value === undefined) this.#set(watch, groupView(active), active !== undefined);
     }
   }
 
@@ -185,16 +194,18 @@ export class Discovery {
     for await (const update of api.registry.watch({ service }, { ...options, progress: watch.template?.progress })) {
       applyUpdate(known, update);
       if (update.stale && watch.value !== undefined) continue;
-      const instances = [...known.values()];
+      const listed = [...known.values()];
+      const instances = this.#reader.drainsToLoad() ? listed.map(withoutReloadDrain) : listed;
       const unused = instances.filter(({ status }) => status !== 'UP').map(({ id }) => id);
+      const ignored = listed.filter((each, at) => each !== instances[at]).map(({ id }) => id);
       if (this.#reach.select(instances) !== instances) await this.#reach.settled();
       const isChanged = this.#set(watch, serviceView(this.#reach.select(instances), region));
-      watch.template?.received(update.revision, unused, isChanged);
+      watch.template?.received(update.revision, { unused, ignored }, isChanged);
     }
   }
 
   /** Returns whether the templates must be rendered again. */
-  #set(watch: Watch, value: unknown): boolean {
+  #set(watch: Watch, value: unknown, isTakeover = false): boolean {
     const before = watch.value;
     watch.value = value;
     delete watch.error;
@@ -204,7 +215,7 @@ export class Discovery {
       const views = Object.fromEntries([...this.#watches].map(([subject, each]) => [subject, each.value]));
       this.#copy.save(() => views);
     }
-    if (before !== undefined) this.#onChange();
+    if (before !== undefined) this.#reader.onChange(isTakeover);
     return before !== undefined;
   }
 }
@@ -234,6 +245,8 @@ class TemplateProgress {
   #revision: string | undefined;
   /** The instances that are not UP, each with the version since which it is so. */
   #unusedSince = new Map<string, number>();
+  /** The instances whose drain the program does not follow, so that they need not wait for it. */
+  #ignoredIds: readonly string[] = [];
   #loaded: { readonly version: number; readonly revision: string | undefined; readonly isProven: boolean } | undefined;
 
   constructor(identity: CallerIdentity, canConfirm: boolean) {
@@ -242,10 +255,11 @@ class TemplateProgress {
     this.#publish();
   }
 
-  received(revision: string, unusedIds: readonly string[], isListChanged: boolean): void {
+  received(revision: string, ids: Record<'ignored' | 'unused', readonly string[]>, isListChanged: boolean): void {
     if (isListChanged) this.#version += 1;
     this.#revision = revision;
-    this.#unusedSince = new Map(unusedIds.map((id) => [id, this.#unusedSince.get(id) ?? this.#version]));
+    this.#ignoredIds = ids.ignored;
+    this.#unusedSince = new Map(ids.unused.map((id) => [id, this.#unusedSince.get(id) ?? this.#version]));
     this.#publish();
   }
 
@@ -269,6 +283,6 @@ class TemplateProgress {
     const { isProven = true, revision, version = -1 } = this.#loaded ?? {};
     const confirms = this.#canConfirm && isProven;
     const released = [...this.#unusedSince].filter(([, since]) => confirms && since <= version).map(([id]) => id);
-    this.progress.set({ revision, released, confirms });
+    this.progress.set({ revision, released: [...released, ...this.#ignoredIds], confirms });
   }
 }
