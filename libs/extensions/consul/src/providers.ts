@@ -7,6 +7,7 @@ import { IgnoredFieldsLog } from './agent/ignored-fields.js';
 import { OwnServices } from './agent/own-services.js';
 import { Predecessors } from './agent/predecessors.js';
 import { ReusedAddresses } from './agent/reused-addresses.js';
+import { Rivals } from './agent/rivals.js';
 import { CATALOG_QUERIES } from './catalog/catalog-queries.js';
 import { Catalog } from './catalog/catalog.js';
 import { CatalogService } from './catalog/catalog.service.js';
@@ -75,6 +76,7 @@ export const providers = [
   ...[ConsulServer, ConsulEdge, BlockingQueries, Catalog, CatalogService],
   ...[AgentReads, AgentWrites, OwnServices, Predecessors, HostEvidence, CriticalReaper, IgnoredFieldsLog],
   ReusedAddresses,
+  Rivals,
   ...[KvRoutes, KvService, KeyTransactions, PollingSubscribers, ReleaseLoader, ScopeTree],
   { provide: CONSUL_ROUTES, inject: [CatalogService, KvRoutes, AgentReads, AgentWrites], useFactory: consulRoutes },
 ];

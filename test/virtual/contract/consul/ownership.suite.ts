@@ -55,6 +55,51 @@ describe("an instance from Consul's API", () => {
     expect(await reader.health()).toEqual([`${Address} passing`]);
   });
 
+  describe('whose id a second client behind the same address uses', () => {
+    const shared = [from(8), new ConsulCaller(two, { from: '127.0.0.8', platform: 1 })] as const;
+    const registerSecond = (): Promise<number> => shared[1].register({ Address: '127.0.0.3', Check });
+
+    async function reportFor(seconds: number, caller: ConsulCaller): Promise<number[]> {
+      const statuses = new Set<number>();
+      for (let second = 0; second < seconds; second += 3) {
+        statuses.add((await caller.put(PASS)).status);
+        await two.stage.sleep(3000);
+      }
+      return [...statuses];
+    }
+
+    it.each(['endService', 'cutOff'] as const)('is not renewed by that client after %s', async (fault) => {
+      const first = new ServiceHost(two, '127.0.0.2');
+      await shared[0].register({ Address: first.address, Check });
+      expect(await registerSecond()).toBe(409);
+      await shared[0].register({ Address: first.address, Check });
+      expect([await reportFor(15, shared[0]), await reader.passing()]).toEqual([[200], [first.address]]);
+      first[fault]();
+      expect([await reportFor(15, shared[1]), await reader.passing()]).toEqual([[404], []]);
+      expect(await registerSecond()).toBe(200);
+      expect([await reportFor(15, shared[1]), await reader.passing()]).toEqual([[200], ['127.0.0.3']]);
+    });
+
+    it('is renewed while it does not listen yet, but no longer once it has stopped listening', async () => {
+      const first = new ServiceHost(two, '127.0.0.2');
+      first.endService();
+      await shared[0].register({ Address: first.address, Check });
+      expect(await registerSecond()).toBe(409);
+      expect(await reportFor(6, shared[0])).toEqual([200]);
+      const end = first.listen();
+      expect(await reportFor(6, shared[0])).toEqual([200]);
+      end();
+      expect([await reportFor(15, shared[1]), await reader.passing()]).toEqual([[404], []]);
+    });
+
+    it('stays in service behind a firewall', async () => {
+      new ServiceHost(two, '127.0.0.2').hide();
+      await shared[0].register({ Address: '127.0.0.2', Check });
+      expect(await registerSecond()).toBe(409);
+      expect([await reportFor(21, shared[0]), await reader.passing()]).toEqual([[200], ['127.0.0.2']]);
+    });
+  });
+
   it('is not replaced by another host while it is ill, is starting, or has an id that every host has', async () => {
     const probe = { HTTP: 'http://localhost/', Interval: '1s' };
     const [ill, starting, cutOff] = [2, 3, 4].map((number) => new ServiceHost(two, `127.0.0.${number}`));

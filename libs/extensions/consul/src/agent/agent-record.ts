@@ -16,6 +16,9 @@ export interface AgentCheck {
   readonly outputBytesMax?: number | undefined;
 }
 
+/** Whether the port of an instance with a rival has ever accepted a connection, so that it can show whether the instance is alive. */
+export type Rivalry = 'port-decides' | 'port-unproven';
+
 /** What a Consul agent would remember of a registration. It is stored in the instance, so every platform can act as that agent. */
 export interface AgentRecord {
   readonly id: string;
@@ -26,6 +29,8 @@ export interface AgentRecord {
   readonly maintenanceReason?: string | undefined;
   /** When the instance was last registered again after it had been down. A change shows every platform that its process is back. */
   readonly confirmedAtMs?: number | undefined;
+  /** Set once another client with this id has been refused, because its reports look like those of this instance. */
+  readonly rivalry?: Rivalry | undefined;
   readonly checks: readonly AgentCheck[];
 }
 
@@ -48,7 +53,9 @@ export const agentRecordOf = onceForEach(({ metadata, serviceType }: ServiceInst
   const stored = metadata[AGENT_RECORD];
   if (stored === undefined || serviceType !== 'PERMANENT') return undefined;
   try {
-    const { checks, confirmedAtMs, id, maintenanceReason, node, owner, warningWeight } = fieldsOf(JSON.parse(stored));
+    const { checks, confirmedAtMs, id, maintenanceReason, node, owner, rivalry, warningWeight } = fieldsOf(
+      JSON.parse(stored),
+    );
     if (typeof id !== 'string' || typeof node !== 'string' || !Array.isArray(checks)) return undefined;
     return {
       id,
@@ -57,6 +64,7 @@ export const agentRecordOf = onceForEach(({ metadata, serviceType }: ServiceInst
       warningWeight: number(warningWeight),
       maintenanceReason: text(maintenanceReason),
       confirmedAtMs: number(confirmedAtMs),
+      rivalry: rivalry === 'port-decides' || rivalry === 'port-unproven' ? rivalry : undefined,
       checks: checks.map(fieldsOf).map(({ alias, deregisterAfterMs, id: checkId, name, notes, outputBytesMax }) => ({
         id: text(checkId) ?? '',
         alias: text(alias),

@@ -16,6 +16,7 @@ import { IgnoredFields, IgnoredFieldsLog } from './ignored-fields.js';
 import { mayUse, OwnServices } from './own-services.js';
 import { Predecessors } from './predecessors.js';
 import { ReusedAddresses } from './reused-addresses.js';
+import { Rivals } from './rivals.js';
 import { definitionOf, instanceOf, readService, type ServiceDefinition, withChecks } from './service-definition.js';
 
 /**
@@ -32,6 +33,7 @@ export class AgentWrites {
   @Inject(OwnServices) private readonly own!: OwnServices;
   @Inject(Predecessors) private readonly predecessors!: Predecessors;
   @Inject(ReusedAddresses) private readonly reused!: ReusedAddresses;
+  @Inject(Rivals) private readonly rivals!: Rivals;
   @Inject(IgnoredFieldsLog) private readonly ignoredLog!: IgnoredFieldsLog;
   /** The last pending change of each instance. Changes run one after another, because each reads the instance and writes all of it back. */
   readonly #turns = new Map<string, Promise<unknown>>();
@@ -49,16 +51,17 @@ export class AgentWrites {
       const previous = await this.predecessors.find(call, wanted);
       // Consul treats maintenance as a check, so it is kept or replaced together with the checks.
       const kept = previous === undefined || replacesChecks ? undefined : definitionOf(previous);
+      const isSamePlace = previous?.instance.address === spec.address && previous.instance.port === spec.port;
       const next = {
         spec: { ...spec, status: kept?.spec.status },
         record: {
           ...record,
           maintenanceReason: kept?.record.maintenanceReason,
           confirmedAtMs: previous && this.reused.confirm(previous),
+          rivalry: isSamePlace ? previous.record.rivalry : previous?.record.rivalry && ('port-unproven' as const),
         },
         checks: withChecks(kept?.checks ?? [], wanted.checks),
       };
-      const isSamePlace = previous?.instance.address === spec.address && previous.instance.port === spec.port;
       if (!isSamePlace || previous.instance.service !== spec.service) {
         // An invalid registration must remove nothing.
         instanceOf(next);
@@ -116,7 +119,9 @@ export class AgentWrites {
   /** A report that changes nothing is answered from memory. */
   async report(call: ConsulCall, report: CheckReport): Promise<void> {
     const known = this.ensemble.isConnected ? this.own.find(call, 'report', 'check', call.name) : undefined;
-    const { instance, record } = known ?? (await this.own.require(call, 'report', 'check', call.name));
+    const holder = known ?? (await this.own.require(call, 'report', 'check', call.name));
+    const { instance, record } = holder;
+    if (record.rivalry !== undefined) await this.rivals.checkReport(call, holder);
     const name = escapeConsulId(storedCheckId(record, call.name));
     const writing = this.reports.report(instance, name, report, () => call.checkConnected());
     if (writing === undefined) return;

@@ -8,6 +8,7 @@ import { agentRecordOf } from './agent-record.js';
 import { HostEvidence } from './host-evidence.js';
 import { isSameHost, type Registration } from './host-identity.js';
 import { mayUse, NAME_YOUR_HOST } from './own-services.js';
+import { Rivals } from './rivals.js';
 import type { ServiceDefinition } from './service-definition.js';
 
 /** Decides which instance a registration replaces. Most clients register only once, so a living instance of another host is never replaced. */
@@ -16,6 +17,7 @@ export class Predecessors {
   constructor(
     private readonly catalog: Catalog,
     private readonly evidence: HostEvidence,
+    private readonly rivals: Rivals,
   ) {}
 
   /** @throws ProblemError if the id belongs to an instance that must stay, and later calls could not tell the two apart */
@@ -33,6 +35,7 @@ export class Predecessors {
       const holder = { instance, record: stored };
       if (stored.node === record.node || isSameHost(wanted, holder)) return holder;
       if (await this.evidence.isDead(holder)) return holder;
+      await this.rivals.note(call, holder);
       throw taken(`an instance of node ${stored.node}`);
     }
 
@@ -43,6 +46,7 @@ export class Predecessors {
       if (near.record.owner !== record.owner) return (await this.evidence.isDead(near)) ? near : undefined;
       // Only the address differs, which happens when a container is recreated and its earlier address vanishes with it.
       if (await this.evidence.isGone(near)) return near;
+      await this.rivals.note(call, near);
       throw taken(`the living instance at ${near.instance.address}, which has registered from the same source address`);
     }
 

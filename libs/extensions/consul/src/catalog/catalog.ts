@@ -1,6 +1,6 @@
 import { Failover } from '@corral/failover';
 import { Registry, type ServiceInstance, type ServiceView } from '@corral/registry';
-import { hasHostAnswered, type StoredResult, storedResults } from '@corral/registry/internal';
+import { hasHostAnswered, hasPortAccepted, type StoredResult, storedResults } from '@corral/registry/internal';
 import { AllServices, type Caller, isOfferedAt, mayDo, onceForEach } from '@corral/serving';
 import type { Subject } from '@corral/serving/rules';
 import { keepTrying, type RetryPolicy } from '@corral/timing';
@@ -156,6 +156,11 @@ export class Catalog implements OnApplicationShutdown, ViewSource {
   isHostAnswering(instance: ServiceInstance): boolean {
     const record = this.#services.get(instance.service)?.healthRecordOf(instance.id);
     return instance.hostProblem === undefined && hasHostAnswered(instance, record);
+  }
+
+  /** Says whether the port of an instance has ever accepted a probe of its host. */
+  hasPortAccepted(instance: ServiceInstance): boolean {
+    return hasPortAccepted(instance, this.#services.get(instance.service)?.healthRecordOf(instance.id));
   }
 
   /** Returns the rows that the caller may read, of one service or of `EVERYTHING`. Their order is the same on every platform. */
