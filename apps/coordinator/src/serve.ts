@@ -35,6 +35,8 @@ export interface MemberPlace {
   readonly scrape?: () => Promise<string>;
   /** The member's id and data directory, which only one process on a machine can have at a time. */
   readonly home?: string;
+  /** Returns how often the member has answered the word `time`, which shows whether an address leads to this very process. */
+  readonly timeAnswerCount?: () => number;
 }
 
 /** Starts the companion. It is called once the member serves clients. */
@@ -79,6 +81,7 @@ export async function serve(
       await life.accompany(startCompanion, {
         ...memberPlaceOf(loaded, coordinator),
         scrape: () => scrapeMember(coordinator),
+        timeAnswerCount: () => coordinator.timeAnswerCount,
         home: `${loaded.config.ensemble?.serverId ?? 0}:${resolve(loaded.config.dataDirectory)}`,
       });
   } catch (error) {

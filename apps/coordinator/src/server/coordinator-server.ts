@@ -1,5 +1,5 @@
 import { DEFAULT_MEMBER_OPTIONS, type MemberOptions, type StatusSource } from '@corral/member';
-import { answerFourLetterWord, type ServerFacts, type TlsCredentials } from '@corral/net';
+import { answerFourLetterWord, type ServerFacts, TIME_WORD, type TlsCredentials } from '@corral/net';
 import { type Audit, hostNameIn, type Logger, reachableAddresses } from '@corral/primitives';
 import type { LineLogger } from '@corral/server-kit';
 import { Quarantine, TreeFileDamagedError } from '@corral/storage';
@@ -15,6 +15,7 @@ import { importApacheData } from './files/import-apache-data.js';
 import { type PreparedDirectories, prepareDirectories } from './files/prepare-directories.js';
 import { memberFilesOf, type StorageLayout } from './files/storage-layout.js';
 import { IdleMemory } from './idle-memory.js';
+import { DuplicateIds } from './member/duplicate-ids.js';
 import { openEnsembleMember } from './member/ensemble-parts.js';
 import { openLoneMember } from './member/lone-member.js';
 import { memberProblems } from './member/member-problems.js';
@@ -46,6 +47,9 @@ export class CoordinatorServer implements Coordinator {
   onFatal = (error: Error): void => {
     throw error;
   };
+  /** How often this process has answered the word `time`. */
+  timeAnswerCount = 0;
+  readonly #duplicateIds = new DuplicateIds();
   readonly #config: CoordinatorConfig;
   readonly #lines: LineLogger;
   readonly #clients: ClientPorts;
@@ -149,7 +153,10 @@ export class CoordinatorServer implements Coordinator {
       this.#clients.listener.listen({
         logger,
         open: (channel) => member.open(channel),
-        answerFourLetterWord: (word) => answerFourLetterWord(word, this.#wordContext()),
+        answerFourLetterWord: (word) => {
+          if (word === TIME_WORD) this.timeAnswerCount += 1;
+          return answerFourLetterWord(word, this.#wordContext());
+        },
       });
     if (this.#config.ensemble === undefined) return listen();
     const { ownAddressAttemptsMax: attemptsMax } = this.#config;
@@ -184,6 +191,7 @@ export class CoordinatorServer implements Coordinator {
             memberOptions,
             secret: readEnsembleSecret(this.#config),
             metrics: this.metrics,
+            duplicateIds: this.#duplicateIds,
             care,
             layout,
             ports,
@@ -251,14 +259,16 @@ export class CoordinatorServer implements Coordinator {
       metrics: this.metrics,
       isEnabled: (word) => fourLetterWordsAll || fourLetterWords.has(word),
       nowMs: Date.now,
-      problems: () =>
-        memberProblems({
+      problems: () => [
+        ...this.#duplicateIds.problems(performance.now()),
+        ...memberProblems({
           status: this.source?.status(),
           disks: diskSpaceOf(this.#config),
           certificates: this.metrics.certificates,
           snapshotFailedAtMs: this.metrics.snapshotFailedAtMs,
           nowMs: Date.now(),
         }),
+      ],
     };
   }
 }

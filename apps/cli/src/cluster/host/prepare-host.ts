@@ -14,6 +14,7 @@ import { readdir } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { stringify } from 'yaml';
 import { datedBackupsAmong } from '../../backup/dated-backups.js';
+import { CommandFailedError } from '../../command.js';
 import { HOST_SETTINGS_FILE } from '../../start/program.js';
 import { changeMembers } from '../change-members.js';
 import { ClusterDirectory } from '../cluster-directory.js';
@@ -23,6 +24,7 @@ import { directVariables } from '../environment.js';
 import { followOperatorToken } from '../operator-token.js';
 import { PeerPorts } from '../peer-ports.js';
 import { type BackupSchedule, hostSettings, mergeSettings, parseOwnSettings } from './host-settings.js';
+import { certificateNameOf, cloneMessageOf, isAnswering, untilReplaced } from './sole-process.js';
 
 const HEADING = '# Each start writes this file anew. Put your own settings into ../settings.yaml.\n';
 
@@ -55,6 +57,7 @@ export async function prepareHost(path: string): Promise<PreparedHost> {
     addresses.some(({ family }) => family === 6),
   );
   await certifyHost(directory, cluster, self);
+  if (await isAnswering(self, directory.tls())) throw new CommandFailedError(cloneMessageOf(self));
   directory.write('generated/ensemble-secret', `${deriveSecret(cluster, 'ensemble')}\n`);
   directory.write('generated/platform.auth', `${identityOf(cluster, 'platform').credentials}\n`);
   directory.write(
@@ -65,14 +68,17 @@ export async function prepareHost(path: string): Promise<PreparedHost> {
     file: directory.pathOf(HOST_SETTINGS_FILE),
     around: (startPlatform) => async (member) => {
       const logger = stdoutLineLogger('info').component('cluster');
+      const stop = new AbortController();
+      if (member.timeAnswerCount !== undefined)
+        void exitWhenReplaced(directory, self, member.timeAnswerCount, { logger, signal: stop.signal });
       const keeper = new HostKeeper(directory, self, logger);
       await keeper.start();
       // A host whose platform cannot start must not take another one's place.
       const platform = await startPlatform?.(member).catch(async (error: unknown) => {
+        stop.abort();
         await keeper.close();
         throw error;
       });
-      const stop = new AbortController();
       void keeper.run();
       void runBackupSchedule(
         backup,
@@ -88,6 +94,20 @@ export async function prepareHost(path: string): Promise<PreparedHost> {
       };
     },
   };
+}
+
+/** The process ends at once, because it disturbs the other one for as long as it runs. Its acknowledged writes are on disk. */
+async function exitWhenReplaced(
+  directory: ClusterDirectory,
+  self: ClusterHost,
+  ownAnswerCount: () => number,
+  { logger, signal }: { readonly logger: Logger; readonly signal: AbortSignal },
+): Promise<void> {
+  // A directory that cannot be read is no evidence of another process.
+  const ask = async (): Promise<boolean> => isAnswering(self, directory.tls());
+  if (!(await untilReplaced(() => ask().catch(() => false), ownAnswerCount, signal))) return;
+  logger('error', `stopped, because ${cloneMessageOf(self)}`);
+  process.exit(1);
 }
 
 /** The schedule is looked at this often, which is also the delay after a start. */
@@ -141,9 +161,9 @@ const CONNECT_MS_MAX = 10_000;
 /** A host that finds no quorum within this time starts with the token that its file has. */
 const TOKEN_MS_MAX = 5000;
 
-function certifyHost(directory: ClusterDirectory, { record }: Cluster, { host, id }: ClusterHost): Promise<void> {
-  const names = new Set([host, ...record.names, 'localhost', '127.0.0.1', MEMBER_CERTIFICATE_NAME]);
-  return directory.certify(record.authority, `host-${id}`, [...names]);
+function certifyHost(directory: ClusterDirectory, { record }: Cluster, self: ClusterHost): Promise<void> {
+  const names = new Set([self.host, ...record.names, 'localhost', '127.0.0.1', MEMBER_CERTIFICATE_NAME]);
+  return directory.certify(record.authority, certificateNameOf(self), [...names]);
 }
 
 /**

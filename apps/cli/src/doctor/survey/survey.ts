@@ -12,7 +12,7 @@ import { readNameCollisions } from '@corral/serving';
 import { loadUnservedVersions } from '@corral/xds';
 import { existsSync, readFileSync } from 'node:fs';
 import { extname } from 'node:path';
-import { hostsOf, PORTS } from '../../cluster/cluster.js';
+import { type ClusterHost, hostsOf, PORTS } from '../../cluster/cluster.js';
 import { CommandFailedError } from '../../command.js';
 import { ownCertificateProblems } from '../../ensemble/member-state.js';
 import { settingsFileOf } from '../../start/program.js';
@@ -36,7 +36,7 @@ export async function surveyFile(path: string, own: Credentials): Promise<Facts>
   const parts = await (isYaml ? surveyYaml(file, own) : surveyZooCfg(file, own)).catch((error: unknown) => [
     { faults: faultsIn(error, file) },
   ]);
-  return joinFacts(isYaml ? 'yaml' : 'zoo.cfg', [...parts, ...(file === path ? [] : await surveyClocks(path))]);
+  return joinFacts(isYaml ? 'yaml' : 'zoo.cfg', [...parts, ...(file === path ? [] : await surveyHosts(path))]);
 }
 
 async function surveyZooCfg(file: string, own: Credentials): Promise<PartialFacts[]> {
@@ -73,15 +73,26 @@ async function surveyYaml(file: string, own: Credentials): Promise<PartialFacts[
   return [...found, ...(await surveyAccess(platform, file)), ...mirrors];
 }
 
-/** A host's own ports share this machine's clock, so the other hosts are asked. Their HTTP ports answer even if our certificate is invalid. */
-async function surveyClocks(directory: string): Promise<PartialFacts[]> {
+/**
+ * Asks the cluster's hosts what this one cannot know: whether its clock is wrong, and whether a clone of it runs. Their HTTP ports answer even
+ * if our certificate is invalid.
+ */
+async function surveyHosts(path: string): Promise<PartialFacts[]> {
   const { ClusterDirectory } = await import('../../cluster/cluster-directory.js');
-  const hosts = ifUsable(() => hostsOf(new ClusterDirectory(directory).readCluster())) ?? [];
+  const { askMember } = await import('../../cluster/change-members.js');
+  const directory = new ClusterDirectory(path);
+  const hosts = ifUsable(() => hostsOf(directory.readCluster())) ?? [];
+  const self = ifUsable(() => directory.readRecord<ClusterHost>('host.json', '').host);
+  const tls = ifUsable(directory.tls);
   return Promise.all(
     hosts.map(async (host) => {
-      const answer = await askHttp({ host, port: PORTS.http, hasTls: true }, '/health/live');
+      const [answer, member] = await Promise.all([
+        askHttp({ host, port: PORTS.http, hasTls: true }, '/health/live'),
+        host === self || tls === undefined ? undefined : askMember(host, tls).catch(() => undefined),
+      ]);
+      const { clockOffsetMs } = answer ?? {};
       return {
-        members: [{ place: placeOf(host, PORTS.http), members: undefined, clockOffsetMs: answer?.clockOffsetMs }],
+        members: [{ place: placeOf(host, PORTS.http), members: undefined, clockOffsetMs, problems: member?.problems }],
       };
     }),
   );

@@ -26,6 +26,7 @@ import type { EnsembleSecret } from '../security/ensemble-secret.js';
 import { openPeerSecurity } from '../security/peer-security.js';
 import type { SharedPorts } from './lone-member.js';
 import { endpointsOf, MemberChanges } from './member-changes.js';
+import type { DuplicateIds } from './duplicate-ids.js';
 import { openMemberFiles } from './open-member-files.js';
 import type { ServedMember } from './served-member.js';
 
@@ -42,6 +43,7 @@ export interface EnsembleInputs {
   readonly layout: StorageLayout;
   readonly ports: SharedPorts;
   readonly metrics: MemberMetrics;
+  readonly duplicateIds: DuplicateIds;
   readonly care: TreeCare;
   readonly storageLogger: Logger;
   readonly peersLogger: Logger;
@@ -119,6 +121,7 @@ function openNetworks(inputs: EnsembleInputs, healing: SelfHealingMember) {
       onNotification: (from, notification) => healing.withMember(({ peers }) => peers.notification(from, notification)),
       onConnected: (peer) => healing.peerChanged(peer, true),
       onDisconnected: (peer) => healing.peerChanged(peer, false),
+      onReplaced: (peer) => inputs.duplicateIds.replaced(peer, performance.now()),
     },
   );
   const quorum = new QuorumNetwork(

@@ -29,6 +29,8 @@ export interface ElectionNetworkPorts {
   readonly onNotification: (from: ServerId, notification: Notification) => void;
   readonly onConnected: (peer: ServerId) => void;
   readonly onDisconnected: (peer: ServerId) => void;
+  /** Called when a member opens a connection although its last one is still open. */
+  readonly onReplaced?: (peer: ServerId) => void;
 }
 
 const NOT_CONFIGURED = 'rejected member that is not configured; all members need the same server lines';
@@ -249,7 +251,10 @@ export class ElectionNetwork {
   #connected(peer: ElectionPeer, link: ElectionLink): void {
     const old = peer.link;
     peer.link = link;
-    if (old?.isOpen === true) this.#warn(link, REPLACED, peer.endpoint.serverId);
+    if (old?.isOpen === true) {
+      this.#warn(link, REPLACED, peer.endpoint.serverId);
+      this.#ports.onReplaced?.(peer.endpoint.serverId);
+    }
     old?.destroy();
     clearTimeout(peer.timer);
     peer.timer = undefined;
