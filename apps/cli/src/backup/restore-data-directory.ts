@@ -18,8 +18,10 @@ import { DECISIONS } from '../recovery/decisions.js';
 import { newHistoryLines, newHistoryOf, nextEpoch } from '../recovery/new-history.js';
 import { type KeyOptions, requireKeys } from './needed-keys.js';
 import { type RevokedTokens, withoutRevokedTokens } from './revoked-tokens.js';
+import { withdrawInstances } from './withdraw-instances.js';
 
 const MEMBERS_PATH = '/zookeeper/config';
+const WITHDRAWN_LINE = 'Instances get calls once they have registered again, or have passed their checks again.';
 
 export interface DataDirectoryRestore extends KeyOptions {
   readonly revoked: RevokedTokens;
@@ -76,10 +78,16 @@ export async function writeDataDirectory(
   try {
     await requireKeys(generatedKeysOf(tree.znodes('/')), keys);
     const history = newHistoryOf(tree, epoch, Date.now());
-    const rewrites = [...history.rewrites, ...rewritesOf(tree), ...withoutRevokedTokens(tree.znodes('/'), revoked)];
+    const withdrawn = withdrawInstances(tree.znodes('/'));
+    const rewrites = [
+      ...history.rewrites,
+      ...withdrawn.rewrites,
+      ...rewritesOf(tree),
+      ...withoutRevokedTokens(tree.znodes('/'), revoked),
+    ];
     const members = hasNewMembers ? tree.get(MEMBERS_PATH) : undefined;
     if (members !== undefined) rewrites.push({ path: MEMBERS_PATH, data: Buffer.alloc(0), version: members.version });
-    newHistory = { ...history, rewrites };
+    newHistory = { ...history, rewrites, removals: withdrawn.removals };
   } finally {
     await tree.close();
   }
@@ -90,7 +98,7 @@ export async function writeDataDirectory(
   const time = lastTimeMs === undefined ? '' : `, ${new Date(lastTimeMs).toISOString()}`;
   return {
     facts: { zxid: formatZxid(zxid), lastTimeMs, epoch },
-    lines: [`restored as of ${formatZxid(zxid)}${time}`, ...newHistoryLines(epoch)],
+    lines: [`restored as of ${formatZxid(zxid)}${time}`, ...newHistoryLines(epoch), WITHDRAWN_LINE],
   };
 }
 

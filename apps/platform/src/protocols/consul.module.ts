@@ -21,6 +21,7 @@ import { ConfigModule } from '../features/config/config.module.js';
 import { ConfigFeeds } from '../features/config/subscriptions/config-feeds.js';
 import { registerUnlessOutage } from '../features/config/subscriptions/outage-registration.js';
 import { FailoverModule } from '../features/failover/failover.module.js';
+import { AwaitedServices } from '../features/registry/awaited-services.js';
 import { PlatformCallers } from '../features/registry/callers/platform-callers.js';
 import { RegistryModule } from '../features/registry/registry.module.js';
 import { RegistryService } from '../features/registry/registry.service.js';
@@ -62,6 +63,7 @@ class PlatformForConsul implements ConsulPlatform {
   @Inject(RequestQueue) readonly requests!: RequestQueue;
   @Inject(PlatformMetrics) readonly metrics!: PlatformMetrics;
   @Inject(PlatformCallers) readonly callers!: PlatformCallers;
+  @Inject(AwaitedServices) readonly awaited!: AwaitedServices;
   @Inject(ConfigFeeds) readonly feeds!: ConfigFeeds;
   @Inject(Ensemble) private readonly ensemble!: Ensemble;
   @Inject(RegistryService) private readonly registry!: RegistryService;

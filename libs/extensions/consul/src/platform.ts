@@ -69,6 +69,7 @@ export abstract class ConsulPlatform {
     sawRead(service: string, kind: 'poll', name: string, forMs: number): void;
     sawFilter(service: string, name: string, selector: { dns: { tags: string[] } }, forMs: number): void;
   };
+  abstract readonly awaited: { readonly names: ReadonlyMap<string, string> };
   abstract readonly probeTcp: Probe;
   abstract readonly hostAddresses: { find(host: string, type: 'A' | 'AAAA'): Promise<readonly string[]> };
 

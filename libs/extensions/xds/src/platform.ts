@@ -18,5 +18,6 @@ export interface XdsPlatform {
   readonly feeds: {
     during<T>(target: FeedTarget, ready: AbortSignal, use: (feed: ConfigFeed) => Promise<T>): Promise<T>;
   };
+  readonly awaited: { readonly names: ReadonlyMap<string, string>; onChange(listener: () => void): () => void };
   readonly problemOf: (error: unknown) => ProblemError;
 }

@@ -1,3 +1,4 @@
+import { ProblemError } from '@corral/api';
 import { invalidField } from '@corral/api/internal';
 import { TRAFFIC_APPLICATION } from '@corral/live-config/internal';
 import { DENY_ALL } from '@corral/mesh';
@@ -62,8 +63,9 @@ export class ProxyServer {
   /** Serves a proxy until its stream ends. */
   async follow(requester: Requester, proxy: Proxy, connection: ProxyConnection): Promise<void> {
     const { caller } = requester;
-    const { ensemble, feeds, hosted, releases } = this.dependencies;
+    const { awaited, ensemble, feeds, hosted, releases } = this.dependencies;
     this.#check(caller, proxy);
+    if (awaited.names.size > 0) await this.#awaitInstances(connection.stream.signal);
     await releases.ready();
     const { id: instanceId, labels, namespace } = proxy;
     const scope = { namespace, application: TRAFFIC_APPLICATION };
@@ -71,13 +73,27 @@ export class ProxyServer {
     const subscriber = new ProxySubscriber(subscription, hosted, this.dependencies);
     subscriber.describe(factsOf(proxy, NO_SECRETS));
     subscriber.register().catch((error: Error) => connection.stream.abort(error));
+    const endIfAwaited = (): void => {
+      if (awaited.names.size > 0)
+        connection.stream.abort(new ProblemError('ensemble-away', 'the ensemble was restored; connect again'));
+    };
+    const stopListening = awaited.onChange(endIfAwaited);
+    endIfAwaited();
     try {
       await feeds.during({ ...scope, instanceId, labels, profiles: [] }, ensemble.deadline(), (feed) =>
         this.#serveProxy(connection, { proxy, requester, subscriber, feed }),
       );
     } finally {
+      stopListening();
       subscriber.close();
     }
+  }
+
+  /** Just after a restore, a proxy knows better than the registry which instances run, and it keeps those for as long as it gets no answer. */
+  async #awaitInstances(signal: AbortSignal): Promise<void> {
+    let stopListening = (): void => undefined;
+    const over = new Promise<void>((resolve) => (stopListening = this.dependencies.awaited.onChange(resolve)));
+    await unlessAborted(over, signal).finally(stopListening);
   }
 
   /** @throws ProblemError */

@@ -155,5 +155,6 @@ export {
   removeAvailability,
   updateAvailability,
 } from './registration/stored-availability.js';
+export { REJOIN_GRACE_MS } from './self-preservation/rejoin-grace.js';
 export { decodeVanishedRecord, encodeVanishedRecord, verdictOf } from './self-preservation/vanished-record.js';
 export { readServices } from './watch/watch-services.js';

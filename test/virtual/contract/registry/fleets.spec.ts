@@ -6,6 +6,7 @@ import './mesh-versions.suite.js';
 import './named-ports.suite.js';
 import './processes.suite.js';
 import './restarts.suite.js';
+import './restored.suite.js';
 import './rotation.suite.js';
 import './stops.suite.js';
 import './xds.suite.js';

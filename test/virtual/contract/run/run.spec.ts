@@ -599,6 +599,20 @@ describe('corral run', () => {
     expect(await stage.result(withRegistry((registry) => registry.instances(name)))).toEqual(first);
   });
 
+  it.each(VIAS)('keeps the last list for 30 s if the %s returns without instances, as from a backup', async (via) => {
+    const registry = new Registry(stage.client);
+    await stage.result(registry.registerStatic({ service: name, id: 'a', address: '127.0.0.1', port: 1 }));
+    const proxy = run(via, `${templateFlags(`{{ services.${name}.size }}`)} --reload none`);
+    await stage.becomes(() => textOf('out'), '1');
+    await stage.withoutServers(via, () => stage.pass(20_000));
+    await stage.until('it is current again', () => proxy.stderr.includes('are current again'));
+    await stage.result(registry.deregisterStatic(name, 'a'));
+    await stage.pass(10_000);
+    expect(textOf('out')).toBe('1');
+    await stage.pass(21_000);
+    expect(textOf('out')).toBe('0');
+  });
+
   it('retries a failed reload for a change of instances, with growing pauses, until it succeeds', async () => {
     const reloadsAtMs: number[] = [];
     stage.listeners.set(9000, () => undefined);

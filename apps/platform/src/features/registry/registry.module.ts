@@ -13,6 +13,7 @@ import { SECRETS, type Secrets } from '../../core/security/secrets.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
 import { PLATFORM_BUILD } from '../../core/version.js';
 import { apiControllers } from '../../transport/api-controller.js';
+import { AwaitedServices } from './awaited-services.js';
 import { PlatformCallers } from './callers/platform-callers.js';
 import { EvacuatedHosts } from './evacuated-hosts.js';
 import { HealthRecords } from './history/health-records.js';
@@ -81,6 +82,7 @@ type KeeperDependencies = [Ensemble, Registry, Logger, RequestQueue, Secrets, Ev
       useFactory: ({ client }: Ensemble, registry: Registry, log: Logger, queue: RequestQueue) =>
         new CheckReports(client, registry, libraryLogger(log, 'checks'), () => queue.isBusy),
     },
+    AwaitedServices,
     PlatformCallers,
     EvacuatedHosts,
     HealthRecords,
@@ -95,6 +97,7 @@ type KeeperDependencies = [Ensemble, Registry, Logger, RequestQueue, Secrets, Ev
     TrafficService,
   ],
   exports: [
+    AwaitedServices,
     InstancesService,
     EvacuatedHosts,
     PlatformCallers,

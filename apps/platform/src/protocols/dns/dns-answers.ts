@@ -7,6 +7,7 @@ import type { Answer, Question } from 'dns-packet';
 import { isIP } from 'node:net';
 import type { Logger } from 'pino';
 import type { Ensemble } from '../../core/ensemble/ensemble.js';
+import type { AwaitedServices } from '../../features/registry/awaited-services.js';
 import type { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
 import type { RegistryFeeds } from '../../features/registry/registry-feeds.js';
 import type { DnsReply } from './dns-message.js';
@@ -41,6 +42,7 @@ const DNS_CACHE_S = 600;
 export interface DnsSources {
   readonly registry: Registry;
   readonly services: RegistryFeeds;
+  readonly awaited: Pick<AwaitedServices, 'names'>;
   readonly callers: PlatformCallers;
   readonly groups: FollowedGroups;
   readonly hosts: HostAddresses;
@@ -111,7 +113,7 @@ export class DnsAnswers {
     try {
       return await this.#follow(name, type, []);
     } catch {
-      // The name's data was never read, and the ensemble is unreachable.
+      // The name's data was never read and the ensemble is unreachable, or its instances have yet to return after a restore.
       return { rcode: 'server failure' };
     }
   }
@@ -149,14 +151,14 @@ export class DnsAnswers {
       const readings = consulReadings(labels, datacenter);
       // Known names are tried first, because looking for a group that is not followed yet requires the ensemble.
       const isKnown = ({ name }: ConsulReading): boolean =>
-        this.#serviceNames?.has(name) === true || this.#sources.groups.isFollowed(name);
+        this.#serviceNamed(name) !== undefined || this.#sources.groups.isFollowed(name);
       for (const reading of readings.some(isKnown) ? readings.filter(isKnown) : readings) {
         const endpoints = await this.#consulEndpoints(reading, type);
         if (endpoints !== undefined) return endpointRecords(endpoints, type, options);
       }
       if (isConsulParent(labels, datacenter)) return { answers: [] };
     }
-    const subject = subjectOf(labels, (lowerCaseName) => this.#serviceNames?.get(lowerCaseName));
+    const subject = subjectOf(labels, (lowerCaseName) => this.#serviceNamed(lowerCaseName));
     const records = (await this.#records(subject, type, options)) ?? (await this.#parent(labels));
     // A service without instances has no name in DNS, but the lookup is recorded, so that the alert about its callers goes on.
     if (records === undefined && subject.kind === 'unknown' && labels.at(-1) === 'service')
@@ -206,10 +208,21 @@ export class DnsAnswers {
     return [...(instances?.values() ?? [])].filter((each) => isOfferedAt(this.#address, each));
   }
 
+  #serviceNamed(lowerCaseName: string): string | undefined {
+    return this.#serviceNames?.get(lowerCaseName) ?? this.#sources.awaited.names.get(lowerCaseName);
+  }
+
+  /** A resolver keeps its last answer after a failure, but would cache an empty one. */
+  #throwIfAwaited(service: string, chosen: readonly ServiceInstance[]): void {
+    if (chosen.length === 0 && this.#sources.awaited.names.has(service.toLowerCase()))
+      throw new Error(`the instances of ${service} have not returned since the restore`);
+  }
+
   #service(subject: ServiceSubject, type: string, options: RecordOptions): Promise<Records> {
     const { services, ensemble, registry } = this.#sources;
     return services.during(subject.service, ensemble.deadline(), async ({ state }) => {
       const instances = chooseInstances(this.#offered(state?.instances), subject, this.#random, registry.region);
+      this.#throwIfAwaited(subject.service, instances);
       // A client can ask for any filter, so only one that has found something is remembered.
       if (state?.instances.size) this.#sawRead(subject.service, instances.length > 0 ? subject : undefined);
       else this.#sources.callers.sawLookupOfMissing(subject.service);
@@ -240,7 +253,7 @@ export class DnsAnswers {
   /** Returns the endpoints for one of Consul's names, or `undefined` if neither a service nor a failover group has the name. */
   async #consulEndpoints({ name, tag }: ConsulReading, type: string): Promise<Endpoint[] | undefined> {
     const { ensemble, groups, registry, services } = this.#sources;
-    const service = this.#serviceNames?.get(name);
+    const service = this.#serviceNamed(name);
     const instances =
       service === undefined
         ? undefined
@@ -248,6 +261,7 @@ export class DnsAnswers {
             const usable = this.#offered(state?.instances).filter((each) => consulStatusOf(each) !== 'critical');
             const filter = { tags: tag === undefined ? [] : [tag] };
             const chosen = chooseInstances(usable, filter, this.#random, registry.region);
+            this.#throwIfAwaited(service, chosen);
             this.#sawRead(service, chosen.length > 0 ? filter : undefined);
             return chosen.map((instance) => consulEndpointOf(instance, type));
           });

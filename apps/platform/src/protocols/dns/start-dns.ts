@@ -10,6 +10,7 @@ import type { Logger } from 'pino';
 import { Ensemble } from '../../core/ensemble/ensemble.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import type { PlatformConfig } from '../../core/settings/load-platform-configuration.js';
+import { AwaitedServices } from '../../features/registry/awaited-services.js';
 import { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
 import { RegistryFeeds } from '../../features/registry/registry-feeds.js';
 import { DnsAnswers } from './dns-answers.js';
@@ -52,6 +53,7 @@ export async function startDns(
     {
       registry,
       services: application.get(RegistryFeeds),
+      awaited: application.get(AwaitedServices),
       callers: application.get(PlatformCallers),
       groups,
       hosts,

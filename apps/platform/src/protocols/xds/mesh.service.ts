@@ -21,6 +21,7 @@ import { problemOf } from '../../core/errors/problem-of.js';
 import { PlatformMetrics } from '../../core/metrics/platform-metrics.js';
 import { ApiService, type Served } from '../../core/operations/api.service.js';
 import { ConfigFeeds } from '../../features/config/subscriptions/config-feeds.js';
+import { AwaitedServices } from '../../features/registry/awaited-services.js';
 import { PlatformCallers } from '../../features/registry/callers/platform-callers.js';
 import { PROTO_OPTIONS } from '../../transport/grpc/proto-files.js';
 
@@ -84,6 +85,7 @@ export class MeshService extends ApiService<XdsOperations> implements ProxyServe
   @Inject(MeshReleases) readonly releases!: MeshReleases;
   @Inject(SecretSources) readonly secrets!: SecretSources;
   @Inject(PlatformCallers) readonly callers!: PlatformCallers;
+  @Inject(AwaitedServices) readonly awaited!: AwaitedServices;
   @Inject(DelayedProxies) readonly delays!: DelayedProxies;
   readonly problemOf = problemOf;
   readonly #server: ProxyServer = new ProxyServer(this);

@@ -158,6 +158,8 @@ export interface NewHistory {
   /** Closed, because a client that resumed its session would not notice that the tree went back. */
   readonly sessionIds: readonly SessionId[];
   readonly rewrites: readonly ZnodeRewrite[];
+  /** The paths of persistent znodes without children, which are deleted. */
+  readonly removals?: readonly string[];
 }
 
 /** The files of a stopped server. */
@@ -199,11 +201,12 @@ export async function beginNewHistory(files: HistoryFiles, history: NewHistory):
   }
 }
 
-function* changesOf({ rewrites, sessionIds }: NewHistory): Iterable<readonly [SessionId, Change]> {
+function* changesOf({ removals = [], rewrites, sessionIds }: NewHistory): Iterable<readonly [SessionId, Change]> {
   // A rejected request is the only transaction that changes nothing.
   yield [NO_SESSION, { type: OpCode.error, code: ErrorCode.sessionExpired }];
   for (const { data, path, version } of rewrites) {
     yield [NO_SESSION, { type: OpCode.setData, path, data, version: (version + 1) | 0 }];
   }
+  for (const path of removals) yield [NO_SESSION, { type: OpCode.delete, path }];
   for (const id of sessionIds) yield [id, { type: OpCode.closeSession, paths: [] }];
 }

@@ -1,3 +1,4 @@
+import { ProblemError } from '@corral/api';
 import { anyGrant, invalidField } from '@corral/api/internal';
 import { type Caller, mayDo, onceForEach } from '@corral/serving';
 import type { Subject } from '@corral/serving/rules';
@@ -11,11 +12,12 @@ import { EVERYTHING, type ViewDefinition } from '../queries/derived-views.js';
 import type { Indexed } from '../queries/indexed-view.js';
 import type { CatalogQuery } from './catalog-queries.js';
 import { Catalog } from './catalog.js';
+import type { HealthRow } from './rows.js';
 
 /** A client counts as a caller for this long after a read, which is longer than the longest blocking query. */
 const CALLER_MS = 660_000;
 
-const render = ({ value }: Indexed<Answer>): Answer => value;
+const isUsable = ({ Checks }: HealthRow): boolean => Checks.every(({ Status }) => Status !== 'critical');
 
 /** A row stays the same object until its instance changes, so a change costs only the digests of that instance. */
 const digestOf = onceForEach((row: object) => hash('sha256', JSON.stringify(row), 'base64'));
@@ -49,8 +51,24 @@ export class CatalogService {
     if (query.isOfService) this.#countAsCaller(call);
     const loading = this.catalog.loading();
     if (loading !== undefined) await loading;
+    const render = ({ value }: Indexed<Answer>): Answer => {
+      if (this.#isAwaited(call, query))
+        throw new ProblemError('ensemble-away', 'the instances have not yet returned after a restore; try again');
+      return value;
+    };
     await this.catalog.views.during(caller, this.#define(call, query), (view) =>
       this.queries.answer(call, { view, render }),
+    );
+  }
+
+  /** Whether the answer would lack a service whose instances have yet to return after a restore. Clients keep their list after an error. */
+  #isAwaited({ caller, name }: ConsulCall, { isOfService }: CatalogQuery): boolean {
+    const { names } = this.platform.awaited;
+    const topic = name.toLowerCase();
+    if (isOfService) return names.has(topic) && !this.catalog.rows(caller, topic).some(isUsable);
+    return [...names].some(
+      ([each, service]) =>
+        mayDo(caller, 'reader', { kind: 'service', service }) && this.catalog.rows(caller, each).length === 0,
     );
   }
 

@@ -5,7 +5,7 @@ import { decodeRecord, encodeRecord, messageOf } from '@corral/primitives';
 import { isServing } from '@corral/probes';
 import { FileCopy, LocalCopy, ownHostName, Reach } from '@corral/recipes/internal';
 import type { CallerIdentity, ServiceInstance } from '@corral/registry';
-import { preferRegion } from '@corral/registry/internal';
+import { preferRegion, REJOIN_GRACE_MS } from '@corral/registry/internal';
 import { keepTrying, pauseUnlessAborted } from '@corral/timing';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -189,19 +189,43 @@ export class Discovery {
   }
 
   async #followService(service: string, watch: Watch, options: WatchOptions): Promise<void> {
-    const { api, region } = this.#options;
+    const { api, host } = this.#options;
+    const timers = host.clock.background;
     const known = new Map<string, ServiceInstance>();
-    for await (const update of api.registry.watch({ service }, { ...options, progress: watch.template?.progress })) {
-      applyUpdate(known, update);
-      if (update.stale && watch.value !== undefined) continue;
-      const listed = [...known.values()];
-      const instances = this.#reader.drainsToLoad() ? listed.map(withoutReloadDrain) : listed;
-      const unused = instances.filter(({ status }) => status !== 'UP').map(({ id }) => id);
-      const ignored = listed.filter((each, at) => each !== instances[at]).map(({ id }) => id);
-      if (this.#reach.select(instances) !== instances) await this.#reach.settled();
-      const isChanged = this.#set(watch, serviceView(this.#reach.select(instances), region));
-      watch.template?.received(update.revision, { unused, ignored }, isChanged);
+    let graceEndsAtMs = -Infinity;
+    let timer: unknown;
+    const onStale = (isStale: boolean): void => {
+      if (isStale) graceEndsAtMs = Infinity;
+      else if (graceEndsAtMs === Infinity) graceEndsAtMs = timers.nowMs() + REJOIN_GRACE_MS;
+      options.onStale?.(isStale);
+    };
+    const progress = watch.template?.progress;
+    try {
+      for await (const update of api.registry.watch({ service }, { ...options, onStale, progress })) {
+        applyUpdate(known, update);
+        if (update.stale && watch.value !== undefined) continue;
+        timers.clearTimeout(timer);
+        const listed = [...known.values()];
+        const show = (): Promise<void> => this.#showInstances(watch, listed, update.revision);
+        // Corral may return from a backup, and answer before the instances have registered again. The last list is the better one then.
+        const graceMs = Math.min(REJOIN_GRACE_MS, graceEndsAtMs - timers.nowMs());
+        const isAwaited = graceMs > 0 && listed.every(({ health, status }) => status === 'UP' && health === 'failing');
+        if (isAwaited && watch.value !== undefined) timer = timers.setTimeout(() => void show(), Math.ceil(graceMs));
+        else await show();
+      }
+    } finally {
+      timers.clearTimeout(timer);
     }
+  }
+
+  async #showInstances(watch: Watch, listed: readonly ServiceInstance[], revision: string): Promise<void> {
+    const { region } = this.#options;
+    const instances = this.#reader.drainsToLoad() ? listed.map(withoutReloadDrain) : listed;
+    const unused = instances.filter(({ status }) => status !== 'UP').map(({ id }) => id);
+    const ignored = listed.filter((each, at) => each !== instances[at]).map(({ id }) => id);
+    if (this.#reach.select(instances) !== instances) await this.#reach.settled();
+    const isChanged = this.#set(watch, serviceView(this.#reach.select(instances), region));
+    watch.template?.received(revision, { unused, ignored }, isChanged);
   }
 
   /** Returns whether the templates must be rendered again. */
