@@ -12,6 +12,7 @@ export { fromSpring, type SpringOptions } from './files/from-spring.js';
 export type { ImportedDocument, SourceFile } from './files/imported-document.js';
 export { notPreserved, type Preserved, preserveValues } from './files/preserve-values.js';
 export { readFiles } from './files/read-files.js';
+export { hasCopies, shareValues, type StoredDocument } from './files/share-values.js';
 export { noteOn, some, type Source } from './files/source.js';
 export {
   copiesForGroups,

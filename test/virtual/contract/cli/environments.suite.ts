@@ -104,6 +104,58 @@ export function environmentsSuite(stage: CliStage): void {
     expect(await run(`config get shop/${name} application`)).toBe('0 pool=50\n');
   });
 
+  const asAdmin = async (line: string): Promise<string> => (await stage.run('platform', line)).join(' ');
+
+  /** Writes an export of Apollo in which `web` and `cart` are associated with the public namespace of `infra`. */
+  function apolloExport(): (content: string, flags?: string) => Promise<string> {
+    const folder = stage.file(`${name}-public`);
+    mkdirSync(`${folder}/DEV`, { recursive: true });
+    const write = (file: string, content: string): void => writeFileSync(`${folder}/${file}`, content);
+    write('infra+team.db.appnamespace.metadata', '{"name":"team.db","appId":"infra","isPublic":true}');
+    write('DEV/web+default+team.db.properties', 'pool=9\n');
+    write('DEV/cart+default+team.db.properties', '[]');
+    return (content, flags = '') => {
+      write('DEV/infra+default+team.db.properties', content);
+      return asAdmin(`config import apollo ${folder} --namespace ${name}${flags}`);
+    };
+  }
+  async function valuesOf(application: string): Promise<unknown> {
+    // The platform may have written through another member than the one that this client reads from.
+    await stage.result(stage.client.sync('/'));
+    return (await stage.result(new ConfigStore(stage.client).effective({ namespace: name, application }))).values;
+  }
+
+  it("stores a public namespace of Apollo once, and follows the export's later keys", async () => {
+    const importing = apolloExport();
+    await asAdmin(`config set ${name} --shared own={unencrypted}mine`);
+    expect(await importing('host=a\npool=5\nold=1\n')).toMatch(/^0 /);
+    expect(await asAdmin(`config set ${name} team.db.host={unencrypted}b`)).toMatch(/^0 /);
+    expect([await valuesOf('web'), await valuesOf('cart')]).toEqual([
+      { host: 'b', pool: '9', old: '1' },
+      { host: 'b', pool: '5', old: '1' },
+    ]);
+    expect(await importing('host=a\npool=6\nnew=2\n')).toMatch(/^0 /);
+    expect(await valuesOf('cart')).toEqual({ host: 'b', pool: '6', new: '2' });
+    expect(await importing('host=a\npool=6\nnew=2\n')).not.toMatch(/release \d|failed/);
+    expect(await asAdmin(`config get ${name} corral-shared`)).toContain('mine');
+  });
+
+  it('encrypts the password of a public namespace, and no other value', async () => {
+    const importing = apolloExport();
+    expect(await importing('host=alpha\npassword=first-81x\n')).toMatch(/^0 /);
+    const shared = await asAdmin(`config get ${name} corral-shared`);
+    expect([shared.includes('alpha'), shared.includes('first-81x')]).toEqual([true, false]);
+  });
+
+  it('keeps the copies of an earlier import of a public namespace, until --reapply', async () => {
+    const importing = apolloExport();
+    await asAdmin(`config set ${name}/cart --document team.db host=a`);
+    expect(await importing('host=a\n')).toMatch(/^0 /);
+    expect(await asAdmin(`config get ${name}/cart team.db`)).not.toContain('corral:shared');
+    expect(await importing('host=a\n', ' --reapply')).toMatch(/^0 /);
+    expect(await asAdmin(`config get ${name}/cart team.db`)).toContain('{corral:shared:team.db.host}');
+  });
+
   it('keeps an edit after an import whose change had been made by hand already', async () => {
     mkdirSync(stage.file(`${name}-nacos/DEFAULT_GROUP`), { recursive: true });
     const importing = (content: string): Promise<string> => {

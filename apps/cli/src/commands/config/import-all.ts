@@ -1,7 +1,7 @@
 import type { Command } from '@commander-js/extra-typings';
 import { type ConfigApi, isProblem, ProblemError, type ScopeContents } from '@corral/api';
 import type { DesiredScope, MergeOptions, ReleasePlan } from '@corral/live-config';
-import { describeScope, documentId } from '@corral/live-config/internal';
+import { describeScope, documentId, targetsIn } from '@corral/live-config/internal';
 import { inBatches } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
 import { CommandFailedError, Exit, ExitCode } from '../../command.js';
@@ -182,9 +182,14 @@ function judge(
   earlier: readonly Plan[],
 ): Plan {
   if (outcome instanceof ProblemError) {
-    // A schema may need the new defaults, so a violation is final only after they have been released.
+    // A schema or a reference may need the new defaults, so a violation is final only after they have been released.
     const hasNewDefaults = earlier.some((plan) => plan.release !== undefined && plan.row.scope === release.namespace);
-    if (!hasNewDefaults || outcome.kind !== 'not-valid-configuration') return { row: failed(row, outcome) };
+    const refersToShared = release.changes.some(({ content = '' }) =>
+      targetsIn(content).some(({ isShared }) => isShared),
+    );
+    const mayNeedThem =
+      outcome.kind === 'not-valid-configuration' || (outcome.kind === 'invalid-input' && refersToShared);
+    if (!hasNewDefaults || !mayNeedThem) return { row: failed(row, outcome) };
     return { release, row: { ...row, result: `would be released if the new defaults fix this: ${outcome.message}` } };
   }
   printWarnings([...outcome.warnings, ...driftLines(outcome.kept)].map((warning) => `${row.scope}: ${warning}`));

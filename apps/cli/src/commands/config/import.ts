@@ -4,14 +4,18 @@ import {
   fromApollo,
   fromNacos,
   fromSpring,
+  hasCopies,
   type ImportedDocument,
   type NacosOptions,
+  type Preserved,
   preserveValues,
   readFiles,
+  shareValues,
   some,
   type Source,
   type SourceFile,
   type SpringOptions,
+  type StoredDocument,
 } from '@corral/importers';
 import { resolve } from 'node:path';
 import { notes } from '../../command-line/command-table.js';
@@ -29,7 +33,7 @@ import { warnOfDoubts } from './yaml-doubts.js';
 
 type SourceOptions = ApolloOptions &
   NacosOptions &
-  SpringOptions & { readonly profiles?: readonly (readonly string[])[] };
+  SpringOptions & { readonly profiles?: readonly (readonly string[])[]; readonly reapply?: boolean };
 
 interface Importer {
   /** A description of the files that this importer reads, for the help text. */
@@ -109,14 +113,39 @@ export function defineImport(parent: Command): void {
       refuseSkipping(skipped, options);
       const results = await withWritableStore(options, namespace, async (store) => {
         const stored = new StoredScopes(store);
-        printNotes(preserved && (await checkExisting(stored, namespace, preserved)));
+        const shared = source && (await withSharedValues(source, stored, namespace, own));
+        printNotes(preserved && (await checkExisting(stored, namespace, shared ?? preserved)));
         const file = read && `the import from ${name}`;
-        return importAll(stored, scopes, { ...options, file, comment: `imported from ${name}` });
+        return importAll(stored, shared === undefined ? scopes : byScope(shared.documents), {
+          ...options,
+          file,
+          comment: `imported from ${name}`,
+        });
       });
       await showImport(options, results, skipped);
     });
   }
   defineConsulImport(group);
+}
+
+/**
+ * Returns the documents with references in the place of the values that several applications get, or `undefined` if there are to be none.
+ * The copies of an earlier import stay without `--reapply`, because each of their edits would conflict with its reference.
+ */
+async function withSharedValues(
+  source: Source,
+  scopes: StoredScopes,
+  namespace: string,
+  { profiles, reapply }: SourceOptions,
+): Promise<Preserved | undefined> {
+  if (source.parts.every(({ commonName }) => commonName === undefined)) return undefined;
+  const stored: StoredDocument[] = [];
+  for (const application of new Set([undefined, ...source.parts.map((part) => part.application)])) {
+    const { documents } = await scopes.read({ namespace, application });
+    stored.push(...documents.map((document) => ({ ...document, application })));
+  }
+  if (reapply !== true && hasCopies(source, stored)) return undefined;
+  return preserveValues(shareValues(source, stored), profiles);
 }
 
 function byScope(documents: readonly ImportedDocument[]): ImportedScope[] {

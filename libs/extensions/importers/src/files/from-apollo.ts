@@ -42,11 +42,11 @@ export function fromApollo(
   files: readonly SourceFile[],
   { env, cluster: only, order = [] }: ApolloOptions = {},
 ): Source {
-  const entries = entriesOf(files, env);
+  const owners = publicOwners(files);
+  const entries = withCommonNames(entriesOf(files, env), owners);
   const clusters = [...new Set(entries.map(({ cluster }) => cluster))];
   if (only !== undefined && !clusters.includes(only))
     throw new ImportError(`there is no cluster ${only}; the export has ${some(clusters)}`);
-  const owners = publicOwners(files);
   const released = (application: string, namespace: string, cluster: string): readonly Part[] =>
     [cluster, DEFAULT_CLUSTER]
       .map((name) =>
@@ -149,6 +149,16 @@ function publicOwners(files: readonly SourceFile[]): Map<string, string> {
     .filter(({ path }) => path.endsWith('.appnamespace.metadata'))
     .map(({ text }) => (jsonIn(text) ?? {}) as { name: string; appId: string; isPublic?: boolean });
   return new Map(namespaces.filter(({ isPublic }) => isPublic === true).map(({ name, appId }) => [name, appId]));
+}
+
+/** Names the parts of each public namespace that an application other than its owner is associated with. */
+function withCommonNames(entries: readonly Entry[], owners: ReadonlyMap<string, string>): Entry[] {
+  return entries.map((entry) => {
+    const { application, namespace, parts } = entry;
+    const isAssociated = (other: Entry): boolean => other.namespace === namespace && other.application !== application;
+    if (owners.get(namespace) !== application || !entries.some(isAssociated)) return entry;
+    return { ...entry, parts: parts.map((part) => ({ ...part, commonName: namespace })) };
+  });
 }
 
 /** Which of two namespaces wins is a setting of each client, and not in the export. */

@@ -17,6 +17,8 @@ export interface Part extends Content {
   readonly profiles: readonly (string | undefined)[];
   /** The name of the document. Further parts with this name in the same place are numbered. */
   readonly name: string;
+  /** The name that the source has for this part, if several applications get it from one place. */
+  readonly commonName?: string | undefined;
 }
 
 /** The configuration of another system, and how that system merges it. */

@@ -7,6 +7,7 @@ import { fromNacos } from './from-nacos.js';
 import { fromSpring } from './from-spring.js';
 import type { SourceFile } from './imported-document.js';
 import { preserveValues } from './preserve-values.js';
+import { shareValues } from './share-values.js';
 import type { Source } from './source.js';
 
 type Texts = Readonly<Record<string, string>>;
@@ -265,6 +266,23 @@ describe("the export of Apollo's portal", () => {
       'DEV/web+default+shop.db.properties': items({ pool: '9' }),
     });
     expect(seen(fromApollo(exported), 'web')).toEqual({ url: 'main', pool: '9' });
+  });
+
+  it('shares the values of a public namespace, with those of each cluster', () => {
+    const exported = files({
+      'infra+shop.db.appnamespace.metadata': '{"name":"shop.db","appId":"infra","isPublic":true}',
+      'DEV/infra+default+shop.db.properties': items({ url: 'main', 'hosts[0]': 'a', 'odd key': '1' }),
+      'DEV/infra+eu+shop.db.properties': items({ url: 'eu' }),
+      'DEV/web+default+shop.db.properties': '[]',
+    });
+    const source = shareValues(fromApollo(exported), []);
+    expect(source.parts.find(({ application }) => application === 'web')!.content).toContain(
+      'url={corral:shared:shop.db.url}',
+    );
+    expect([seen(source, 'web'), seen(source, 'web eu')]).toEqual([
+      { url: 'main', hosts: ['a'], 'odd key': '1' },
+      { url: 'eu' },
+    ]);
   });
 
   it('needs the order of namespaces that set the same key', () => {
