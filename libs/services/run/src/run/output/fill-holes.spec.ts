@@ -46,6 +46,13 @@ it.each([
   await expect(render(text, target, v)).rejects.toThrow(/^in: line \d: \{\{ v \}\}: the value would change/);
 });
 
+it.each([
+  ['\n\n{{ v }};', 3],
+  ['a\r\n{% if v %}\nb {{ v }}\n{% endif %}', 3],
+])('names the line of the tag in %j', async (text, line) => {
+  await expect(render(text, 'nginx.conf', 'a$b')).rejects.toThrow(`in: line ${line}: {{ v }}`);
+});
+
 it('keeps the type that a source has stated, and lets a number of properties be one', async () => {
   const source = (format: 'properties' | 'yaml', content: string): ConfigDocument => {
     return { name: format, format, content, value: parseContent(format, content, format) };

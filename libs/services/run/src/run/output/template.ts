@@ -158,7 +158,8 @@ export function parseTemplate(text: string, file: string, target = ''): Template
   checkConditions(parsed);
   let written: Written[] = [];
   const finalFilters = syntax === undefined ? [...FINAL_FILTERS, ...URL_FILTERS] : FINAL_FILTERS;
-  divertOutputs(parsed, finalFilters, (each) => HOLE + String(written.push(each) - 1) + HOLE);
+  const keep = (each: Written): string => HOLE + String(written.push(each) - 1) + HOLE;
+  divertOutputs(parsed, { finalFilters, keep, lines: lineNumbersOf(text) });
   return (variables) => {
     const all: Written[] = (written = []);
     const rendered = inFile(() => liquid.renderSync(parsed, variables) as string);
@@ -192,19 +193,39 @@ interface Written {
   readonly origin?: string;
 }
 
+interface Diversion {
+  readonly finalFilters: readonly string[];
+  readonly keep: (one: Written) => string;
+  /** The number of the line at each offset of the template. */
+  readonly lines: Uint32Array;
+}
+
+/** Liquid's `getPosition` counts from the start of the text for each tag, which takes seconds in a template with thousands of them. */
+function lineNumbersOf(text: string): Uint32Array {
+  const lines = new Uint32Array(text.length);
+  let offset = 0;
+  for (const [index, line] of text.split('\n').entries()) {
+    const end = offset + line.length + 1;
+    lines.fill(index + 1, offset, end);
+    offset = end;
+  }
+  return lines;
+}
+
 /** Makes each output hand its value to `keep`, and write what that returns. What a `capture` collects is a value where it is written. */
-function divertOutputs(parts: Iterable<Part>, finalFilters: readonly string[], keep: (one: Written) => string): void {
+function divertOutputs(parts: Iterable<Part>, diversion: Diversion): void {
+  const { finalFilters, keep, lines } = diversion;
   for (const part of parts) {
     if (part instanceof CaptureTag) continue;
     if (!(part instanceof Output)) {
-      divertOutputs(toValueSync<Part[]>(part.children?.(false, true) ?? []), finalFilters, keep);
+      divertOutputs(toValueSync<Part[]>(part.children?.(false, true) ?? []), diversion);
       continue;
     }
     const { filters } = part.value;
     // Liquid has appended `textOf` to the template's own filters, but the value must arrive here with its type.
     filters.pop();
     const isFinal = filters.some(({ name }) => finalFilters.includes(name)) || isWholeDocument(part);
-    const origin = `line ${part.token.getPosition()[0]}: ${part.token.getText()}`;
+    const origin = `line ${lines[part.token.begin]!}: ${part.token.getText()}`;
     const keepValue = (value: unknown): string =>
       keep(
         typeof toValue(value) === 'string' && !isFinal
@@ -229,8 +250,9 @@ function divertOutputs(parts: Iterable<Part>, finalFilters: readonly string[], k
 
 /** A text document that stands alone on its line is a part of the file, such as further directives. */
 function isWholeDocument({ token: { begin, content, end, input } }: Output): boolean {
+  if (!/^documents(?:\.[\w-]+|\[[^\]]+\])$/.test(content.trim())) return false;
   const rest = input.slice(input.lastIndexOf('\n', begin) + 1, begin) + input.slice(end).split('\n', 1)[0]!;
-  return /^documents(?:\.[\w-]+|\[[^\]]+\])$/.test(content.trim()) && rest.trim() === '';
+  return rest.trim() === '';
 }
 
 /** YAML 1.1 reads `1e-7` as a string, and many other formats have no exponent at all. */
