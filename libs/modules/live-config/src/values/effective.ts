@@ -1,6 +1,6 @@
 import type { ConfigDocument, DocumentFormat } from './documents.js';
 import type { ValidationIssue } from './errors.js';
-import { inheritedSpellings, joinSpellings, type Spellings, spellingsOf } from './formats/spellings.js';
+import { inheritedSpellings, joinSpellings, type Spellings, spellingIn } from './formats/spellings.js';
 import { valueAt } from './look-up.js';
 import { documentId, type DocumentKey } from './names.js';
 import { isSharedDocument, type Target } from './references/marks.js';
@@ -65,8 +65,7 @@ function spellingOf({ isShared, name }: Target, ordered: readonly LevelDocument[
   const setter = ordered.findLast(
     (document) => isSharedDocument(document) === isShared && valueAt(document.value, name) !== undefined,
   );
-  const spellings = new Map(Object.entries(setter === undefined ? {} : spellingsOf(setter).values));
-  return spellings.get(name.replaceAll(/\[(\d+)\]/gu, '.$1'));
+  return setter && spellingIn(setter, name.replaceAll(/\[(\d+)\]/gu, '.$1'));
 }
 
 /** Returns the references that have no value for these profiles, including those of shared values that nobody uses yet. */

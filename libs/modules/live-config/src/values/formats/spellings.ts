@@ -104,6 +104,12 @@ export function spellingsOf(level: Level, isOverridden: (name: string) => boolea
   return { keys, values: Object.fromEntries(Object.entries(values).filter(([name]) => !isOverridden(name))) };
 }
 
+/** Returns the spelling of one value. Unlike `spellingsOf`, it does not copy all others. */
+export function spellingIn(level: Level, name: string): string | undefined {
+  const { values } = search(level);
+  return Object.hasOwn(values, name) ? values[name] : undefined;
+}
+
 export const joinSpellings = (all: readonly Spellings[]): Spellings => ({
   values: Object.fromEntries(all.flatMap(({ values }) => Object.entries(values))),
   keys: [...new Set(all.flatMap(({ keys }) => keys))],

@@ -75,6 +75,8 @@ export function textOfValue(value: ConfigValue, format: DocumentFormat): string 
 
 /** Returns the value of a text that is valid JSON. */
 export function jsonIn(text: string): ConfigValue | undefined {
+  // A table of keys asks this for every string, and an exception for each ordinary word would be a large part of its time.
+  if (!/^\s*(?:[-\d"[{]|true|false|null)/u.test(text)) return undefined;
   try {
     return JSON.parse(text) as ConfigValue;
   } catch {

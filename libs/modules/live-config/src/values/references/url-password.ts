@@ -34,7 +34,9 @@ export function findMarksInUrlPasswords(text: string): (PasswordPlace | undefine
     if (passwords.some(covers)) return 'authority';
     return parameters.some(covers) ? 'query' : undefined;
   };
-  return shape.split('').flatMap((character, at) => (character === PLACE ? [placeAt(at)] : []));
+  const places: (PasswordPlace | undefined)[] = [];
+  for (let at = shape.indexOf(PLACE); at >= 0; at = shape.indexOf(PLACE, at + 1)) places.push(placeAt(at));
+  return places;
 }
 
 /**
