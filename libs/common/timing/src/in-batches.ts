@@ -13,3 +13,14 @@ export async function inBatches<Item, Result>(
   }
   return results;
 }
+
+/** Yields each item with what was read for it, in their order. It reads a batch at once, and holds no more than that. */
+export async function* readAhead<Item, Result>(
+  items: readonly Item[],
+  read: (item: Item) => Promise<Result>,
+): AsyncGenerator<readonly [Item, Result]> {
+  for (let from = 0; from < items.length; from += BATCH_SIZE)
+    yield* await Promise.all(
+      items.slice(from, from + BATCH_SIZE).map(async (item) => [item, await read(item)] as const),
+    );
+}

@@ -2,7 +2,7 @@
 export { AsyncQueue } from './async-queue.js';
 export { endsWithin, timedSignal, withDeadline, withLimit } from './deadline.js';
 export { HostClock } from './host-clock.js';
-export { inBatches } from './in-batches.js';
+export { inBatches, readAhead } from './in-batches.js';
 export { keepTrying, limitLog, type RetryPolicy } from './keep-trying.js';
 export { offLoop, offLoopWork } from './off-loop.js';
 export {

@@ -1,3 +1,4 @@
+import { readAhead } from '@corral/timing';
 import { type Draft, inlineOf } from '../../plan/draft.js';
 import { valuesOf } from '../../plan/restore-keys.js';
 import { levelDocument } from '../../records/levels.js';
@@ -98,8 +99,8 @@ export class ReleaseCheck {
     await this.validate([proposed], call);
     const judged: Precondition[] = [];
     const others: Precondition[] = [];
-    for (const application of applications) {
-      const { precondition, read, record: own } = await this.#stable({ ...scope, application }, signal);
+    const stables = readAhead(applications, (application) => this.#stable({ ...scope, application }, signal));
+    for await (const [application, { precondition, read, record: own }] of stables) {
       // Without a check its documents do not matter: they may be damaged, or need a key that is not here.
       const hasChecks = Object.keys(own.schemas).length > 0 || this.#in.applicationValidators.has(application);
       // Its warnings are about its own documents, so they belong to its own releases.

@@ -1,9 +1,11 @@
 /** Refuses a release after which a reference would have no value, in its own scope or in one that it is merged with. */
+import { readAhead } from '@corral/timing';
 import { runsMarks } from '../../plan/copied-variables.js';
 import { type Draft, inlineOf } from '../../plan/draft.js';
 import type { Ack } from '../../records/ack.js';
 import { servesReferences } from '../../records/current-release.js';
 import { listed } from '../../rollout/rollout-evidence.js';
+import { nextTurn } from '../../values/background/pace.js';
 import { findUnresolved } from '../../values/effective.js';
 import { InvalidInputError } from '../../values/errors.js';
 import { flatKeysOf } from '../../values/keys/key-names.js';
@@ -91,10 +93,12 @@ async function checkDefaults(after: Outline, context: ReferenceContext): Promise
   const copies = await readFormerCopies(after, context);
   checkCopiesKeepValues(copies, scope, [after], []);
   if (usesReferences(after)) await checkSubscribersResolve([...acksOf.values()].flat(), context);
-  for (const application of applications) {
-    const own = { ...scope, application };
-    const acks = acksOf.get(application) ?? [];
-    for (const outline of await readOwnOutlines({ ...context, scope: own })) {
+  const scopes = applications.map((application) => ({ ...scope, application }));
+  for await (const [own, outlines] of readAhead(scopes, (each) => readOwnOutlines({ ...context, scope: each }))) {
+    // The checks of a batch wait for nothing, and a platform has other requests to serve.
+    await nextTurn();
+    const acks = acksOf.get(own.application) ?? [];
+    for (const outline of outlines) {
       checkResolves(own, [after, outline], acks);
       checkCopiesKeepValues(copies, own, [after, outline], profilesOf(acks));
     }
@@ -163,7 +167,7 @@ export function checkResolves(
   const inherited = levels.flat().filter((document) => !isSharedDocument(document));
   const sets = [...knownProfileSets(inherited, inUse), ...knownProfileSets(levels.flat(), inUse)];
   const issues = new Map<string, string>();
-  for (const profiles of sets)
+  for (const profiles of new Map(sets.map((set) => [set.join(), set])).values())
     for (const { message } of findUnresolved(levels, profiles))
       if (!issues.has(message))
         issues.set(message, profiles.length === 0 ? message : `with the profiles ${profiles.join()}, ${message}`);
