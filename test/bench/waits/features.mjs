@@ -18,10 +18,19 @@ const share = (namespace) =>
   server.api('POST', `config/namespaces/${namespace}/applications/_defaults/releases`, {
     changes: [documentOf('corral-shared', { DB_PASSWORD: `password-${next()}` })],
   });
-const referringValues = (size) => ({
-  host: 'db.internal',
-  ...tableOf(size, (index) => [`url${index}`, `postgres://app:{corral:shared:DB_PASSWORD}@{corral:ref:host}/${index}`]),
-});
+/** Each URL refers to the shared password, and to a key of its own whose spelling, such as `1.0`, must be kept. */
+function referringDocument(size, host = 'db.internal') {
+  const lines = Array.from({ length: size }, (_, index) => [
+    `"version${index}": ${index}.0`,
+    `"url${index}": "postgres://app:{corral:shared:DB_PASSWORD}@${host}/{corral:ref:version${index}}"`,
+  ]);
+  return { name: 'main', format: 'json', content: `{\n${lines.flat().join(',\n')}\n}\n` };
+}
+/** With `force`, a first release does not compare its name with those of all other applications, which would double the set-up. */
+const addApplications = (namespace, count, document) =>
+  repeat(count, 8, (index) =>
+    server.api('POST', `${scopePath(`${namespace}/app-${index}`)}/releases`, { changes: [document], force: true }),
+  );
 
 /** A release has changed a tenth of the keys, and a later one has changed another key. */
 async function revert(size) {
@@ -49,11 +58,10 @@ async function revert(size) {
 /** Plans a folder in which each application has references, and one of them and the shared value change. */
 async function planFolder(namespace, applications, references) {
   await share(namespace);
-  const values = referringValues(references);
-  await repeat(applications, 8, (index) => server.publish(`${namespace}/app-${index}`, values));
+  await addApplications(namespace, applications, referringDocument(references));
   const scopes = Array.from({ length: applications }, (_, index) => ({
     application: `app-${index}`,
-    documents: [documentOf('main', index === 0 ? { ...values, host: 'other.internal' } : values)],
+    documents: [referringDocument(references, index === 0 ? 'other.internal' : undefined)],
   }));
   scopes.push({ documents: [documentOf('corral-shared', { DB_PASSWORD: 'planned' })] });
   for (const { application = '_defaults', documents } of scopes) {
@@ -69,7 +77,7 @@ async function planFolder(namespace, applications, references) {
 async function rotation(size) {
   const namespace = `rotation-${size}`;
   await share(namespace);
-  await repeat(size, 8, (index) => server.publish(`${namespace}/app-${index}`, referringValues(1)));
+  await addApplications(namespace, size, referringDocument(1));
   return {
     cli: () => command(`config set ${namespace} DB_PASSWORD=password-${next()} --shared`),
     api: () => share(namespace),
@@ -113,14 +121,15 @@ async function flags(size) {
   return { cli: () => command(`flag list ${scope}`), api: () => server.api('GET', `${scopePath(scope)}/keys`) };
 }
 
+/** The rotation comes last, because the server goes on looking after its thousands of applications. */
 const CASES = [
   { name: 'revert', usual: 500, unit: 'keys', setUp: revert },
   { name: 'plan', usual: 30, unit: 'applications', setUp: (size) => planFolder(`wide-${size}`, size, 10) },
   { name: 'plan', usual: 100, unit: 'references', setUp: (size) => planFolder(`deep-${size}`, 1, size) },
-  { name: 'rotation', usual: 300, unit: 'applications', setUp: rotation },
   { name: 'template', usual: 200, unit: 'values', setUp: template },
   { name: 'jobs', usual: 50, unit: 'jobs', setUp: jobs },
   { name: 'flags', usual: 100, unit: 'flags', setUp: flags },
+  { name: 'rotation', usual: 300, unit: 'applications', setUp: rotation },
 ];
 
 /** Returns the medians of each way: the wall time, the server's CPU time, and for a command its own. */
