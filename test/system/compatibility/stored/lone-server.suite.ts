@@ -35,6 +35,7 @@ class LoneSite extends Site {
     const server = await PlatformProcess.start({ mainFile, commandLine, directory: this.directory });
     this.ends.push(() => server.stop('SIGKILL'));
     this.url = server.url;
+    this.hosts = `127.0.0.1:${server.clientPort}`;
     await this.untilMatches('config/namespaces', {});
     return server;
   }
@@ -90,6 +91,20 @@ export function loneServerSuite(origin: Origin): void {
 
     afterAll(async () => {
       for (const end of site.ends.reverse()) await end();
+    });
+
+    it('tells from its data which upgrade steps apply', async () => {
+      const { steps } = JSON.parse(
+        await site.run([TODAY, 'doctor', '--upgrade', '--server', site.hosts, '-o', 'json']),
+      ) as { steps: object[] };
+      expect(steps).toEqual(
+        expect.arrayContaining([
+          { step: 'Conflicts', applies: 'yes', names: ['prod/cart', 'shop/web'] },
+          { step: 'Failsafe mode', applies: 'no', names: [] },
+          { step: 'Jobs', applies: 'yes', names: ['web.export'] },
+          { step: 'Standalone servers', applies: 'yes', names: ['this server'] },
+        ]),
+      );
     });
 
     it('decrypts its secret with the key that it has generated', async () => {

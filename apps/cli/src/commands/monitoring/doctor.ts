@@ -5,6 +5,7 @@ import { Exit } from '../../command.js';
 import { type Facts, type Finding, summaryOf } from '../../doctor/facts.js';
 import { judge } from '../../doctor/rules/judge.js';
 import { surveyDefaults, surveyFile, surveyServers } from '../../doctor/survey/survey.js';
+import { showUpgradeSteps } from '../../doctor/upgrade/show-steps.js';
 import { connectOptionsOf, namesServer } from '../../ensemble/connect-options.js';
 import { connected, type ConnectionOptions } from '../../ensemble/connection-options.js';
 import { usageErrorOf } from '../../ensemble/errors-in-words.js';
@@ -25,6 +26,7 @@ export const doctor: DefineCommand = (command) =>
   connected(command)
     .description(DESCRIPTION)
     .argument('[file]', 'a zoo.cfg, a corral.yaml or a platform.yaml')
+    .option('--upgrade', "only list which of the changelog's upgrade steps apply to the cluster of --server")
     .addOption(outputOption())
     .addHelpText(
       'after',
@@ -34,6 +36,7 @@ export const doctor: DefineCommand = (command) =>
       }),
     )
     .action(async (file, options) => {
+      if (options.upgrade === true) return showUpgradeSteps(file, options);
       if (file === undefined) noteUncheckedMembers(options);
       const facts = await survey(file, options);
       const findings = [
