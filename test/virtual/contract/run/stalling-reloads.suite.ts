@@ -108,6 +108,31 @@ export function stallingReloadsSuite(stage: CliStage): void {
     return { app, beans, starts: () => app.commands.map(({ processes }) => processes.length) };
   }
 
+  /** Something else starts this program, and `restart` stands for that. */
+  async function startSpringSidecar(via: Via, page = 'prometheus') {
+    const app = new Replicas(stage);
+    const file = stage.file(`${app.name}.json`);
+    const bind = (): Record<string, unknown> => JSON.parse(readFileSync(file, 'utf8')) as Record<string, unknown>;
+    const spring = { bean: {} as Record<string, unknown>, startedAt: 1 };
+    stage.listeners.set(10_000, (target) => {
+      if (typeof target === 'string' && Object.assign(spring.bean, bind())['percent'] === 95)
+        throw new Error('status 500');
+    });
+    stage.pages.clear();
+    stage.pages.set(`http://127.0.0.1:10000/actuator/${page}`, () =>
+      page === 'prometheus'
+        ? `jvm_threads_live_threads ${stage.nowMs}\nprocess_start_time_seconds{application="a b"} ${spring.startedAt}.0E9\n`
+        : JSON.stringify({ measurements: [{ statistic: 'VALUE', value: spring.startedAt }] }),
+    );
+    await app.release({ state: 'one' });
+    const reload = '--reload http://127.0.0.1:10000/actuator/refresh';
+    app.commands.push(stage.start(via, `run --config ${app.scope} --file ${file} ${reload}`));
+    await app.allRun(1);
+    const restart = (): void => void Object.assign(spring, { bean: bind(), startedAt: spring.startedAt + 1 });
+    const waiting = async (): Promise<unknown> => (await app.store.subscribers(app.scope))[0]!.waitingKeys;
+    return { app, restart, spring, waiting };
+  }
+
   it('gives each gunicorn a short time slot for a change of instances, if its token may take no lock', async () => {
     const pricing = stage.newName();
     const callers = await startCallers('platform', stage.newName(), idsOf(pricing), 10_000, 'team-without-locks');
@@ -173,6 +198,29 @@ export function stallingReloadsSuite(stage: CliStage): void {
         [{ state: 'two' }, { state: 'two' }],
         [2, 2],
       ]);
+    });
+
+    it.each(['prometheus', 'metrics/process.start.time'])(
+      'reports a key that Spring keeps beside a sidecar, until %s shows a restart',
+      async (page) => {
+        const { app, restart, spring } = await startSpringSidecar(via, page);
+        await app.allRun(await app.release({ state: 'one', percent: 5 }));
+        const rollBack = await stage.run(via, `config rollback ${app.scope} --wait`);
+        expect(rollBack).toEqual([1, expect.stringContaining('needs a restart to apply percent')]);
+        await stage.pass(60_000);
+        const [subscriber] = await stage.result(app.store.subscribers(app.scope));
+        expect([subscriber!.release, spring.bean]).toEqual([2, { state: 'one', percent: 5 }]);
+        restart();
+        await app.allRun(3);
+      },
+    );
+
+    it('reports the new key of a release that Spring has rejected beside a sidecar, but not one that has returned', async () => {
+      const { app, waiting } = await startSpringSidecar(via);
+      await app.release({ state: 'one', percent: 95 });
+      await stage.becomes(waiting, ['percent']);
+      await app.allRun(await app.release({ state: 'one', percent: 5 }));
+      expect(await stage.result(waiting())).toBeUndefined();
     });
 
     it('restarts Spring in turn if it has bound a new key of a release that it rejects', async () => {

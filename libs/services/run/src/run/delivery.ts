@@ -4,11 +4,11 @@ import { Backoff, messageOf } from '@corral/primitives';
 import { Environment, type Stagger, type Variables } from '@corral/sdk/internal';
 import { pauseUnlessAborted, withLimit } from '@corral/timing';
 import { isDeepStrictEqual } from 'node:util';
-import { isStalledByReload, keepsRemovedKeys } from './known-programs.js';
+import type { KeptKeys } from './kept-keys.js';
+import { isStalledByReload } from './known-programs.js';
 import type { RunOptions } from './options.js';
 import type { Discovery, Subject } from './output/discovery.js';
 import { rehearseWrite } from './output/file-writing.js';
-import { leavesOf, propertyName } from './output/leaves.js';
 import type { Output, Outputs } from './output/outputs.js';
 import { withoutSecrets } from './output/secrets.js';
 import type { ErrorSources, Program } from './program.js';
@@ -46,6 +46,7 @@ export interface DeliveryParts {
   readonly program: Program;
   readonly stagger: Stagger;
   readonly rejectionRetry: RejectionRetry;
+  readonly keptKeys: KeptKeys;
   /** This signal aborts when the run begins to shut down. Nothing is started or restarted after that. */
   readonly stopping: AbortSignal;
   /** Aborts when the drain is over. Until then, a proxy still needs its list of instances updated. */
@@ -78,8 +79,6 @@ export class Delivery implements ReleaseTarget {
    * only once.
    */
   readonly #failedStarts = new Map<string, unknown>();
-  /** The keys of the reloads since the program's start, including those that have failed. */
-  readonly #reloadedKeys = new Set<string>();
   #queue: Promise<unknown> = Promise.resolve();
   #queued = 0;
   #isRefreshQueued = false;
@@ -101,6 +100,10 @@ export class Delivery implements ReleaseTarget {
     return this.#hasBegun;
   }
 
+  get keptKeys(): KeptKeys {
+    return this.#parts.keptKeys;
+  }
+
   get #isSlowToReload(): boolean {
     const { options, program } = this.#parts;
     return isStalledByReload(options) && program.loadMs >= STALL_MS_MIN;
@@ -116,11 +119,10 @@ export class Delivery implements ReleaseTarget {
     return this.#parts.options.reload.kind === 'restart' || this.#reloadsInTurn;
   }
 
-  /** Whether the program has a key that the release lacks, and that a reload would leave in effect. */
+  /** Whether the program has a key that the release lacks, and that only a restart by this run takes away. */
   #wouldKeepKeys(release: Release): boolean {
-    if (!keepsRemovedKeys(this.#parts.options)) return false;
-    const wanted = new Set(keysOf(release));
-    return [...keysOf(this.#current!.release), ...this.#reloadedKeys].some((key) => !wanted.has(key));
+    const { keptKeys, options } = this.#parts;
+    return options.command !== undefined && keptKeys.keptBeside(release).length > 0;
   }
 
   async validate(release: Release): Promise<void> {
@@ -151,6 +153,7 @@ export class Delivery implements ReleaseTarget {
       else options.logger('info', `${this.#outcome} configuration release`, { revision: release.revision });
       return this.#outcome;
     }).catch((error: unknown) => {
+      if (this.#current !== undefined) this.#parts.keptKeys.settle(this.#current.release);
       // The restart needs a turn, for which the rejection must not wait.
       if (this.#current !== undefined && this.#wouldKeepKeys(this.#current.release)) this.refresh();
       if (error === superseded.reason) throw error;
@@ -237,6 +240,7 @@ export class Delivery implements ReleaseTarget {
       throw error;
     }
     this.#current = { release, variables: output.variables };
+    this.#parts.keptKeys.settle(release);
     if (!stopping.aborted) void program.enter();
   }
 
@@ -347,7 +351,7 @@ export class Delivery implements ReleaseTarget {
         options.logger('warn', 'a change of instances needs a restart; --upstream needs none');
       await inTurn('takeTurnUnlessDrained', () => this.#restart(output, superseded));
     } else if (outputs.differ(output)) {
-      if (keepsRemovedKeys(options)) for (const key of keysOf(release)) this.#reloadedKeys.add(key);
+      this.#parts.keptKeys.bind(release);
       // A list does not wait if the program gets no calls, or if all its calls to a former active fail.
       const mayWait = takeover === undefined || (program.isInService && !takeover.aborted);
       const needsTurn = mayWait && this.#reloadsInTurn;
@@ -359,6 +363,7 @@ export class Delivery implements ReleaseTarget {
       this.hiddenChange = this.#environment.hiddenChange(this.#current!.variables, output.variables);
     this.#hasFailed = false;
     this.#current = { release, variables: output.variables };
+    this.#parts.keptKeys.settle(release);
     if (superseded !== undefined) rejectionRetry.reset();
     outputs.keepOnly(output, rejectionRetry.subjects);
   }
@@ -394,7 +399,7 @@ export class Delivery implements ReleaseTarget {
     const { program, stopping } = this.#parts;
     stopping.throwIfAborted();
     program.start(variables);
-    this.#reloadedKeys.clear();
+    this.#parts.keptKeys.forget();
     this.#outcome = 'applied';
     try {
       await this.#confirmStart(superseded);
@@ -495,10 +500,6 @@ export class Delivery implements ReleaseTarget {
     };
   }
 }
-
-/** A list counts as one key, because it is replaced whole. */
-const keysOf = ({ values }: Release): string[] =>
-  [...leavesOf(values)].map(({ path }) => propertyName(path).replace(/\[\d+\].*/, ''));
 
 /** Restores the previous state, and throws the error that made that necessary. */
 async function undo(error: unknown, restore: () => Promise<void>): Promise<never> {

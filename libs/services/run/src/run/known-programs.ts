@@ -40,6 +40,8 @@ export const runsGunicorn = ({ command = [], confirm }: Pick<RunOptions, 'comman
 export const isStalledByReload = (options: Pick<RunOptions, 'command' | 'confirm' | 'reload'>): boolean =>
   options.confirm?.kind === 'gunicorn' || (runsGunicorn(options) && options.reload.kind === 'signal');
 
-/** Spring's refresh binds the present keys to the same `@ConfigurationProperties` object, so only a restart takes a key away. */
-export const keepsRemovedKeys = ({ command, reload }: Pick<RunOptions, 'command' | 'reload'>): boolean =>
-  command !== undefined && reload.kind === 'http' && reload.url.endsWith('/actuator/refresh');
+/** Returns the address of Spring's actuator if the reload is its refresh, also by way of a command such as `curl`. */
+export function actuatorOf(reload: RunOptions['reload']): string | undefined {
+  const words = reload.kind === 'http' ? [reload.url] : reload.kind === 'command' ? reload.command : [];
+  return /([^\s'"]*\/actuator)\/refresh(?![\w-])/.exec(words.join(' '))?.[1];
+}

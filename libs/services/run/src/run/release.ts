@@ -43,8 +43,10 @@ export const deliverTo = (
   },
 });
 
+export const revisionOf = ({ defaultsRelease, release }: SubscribedConfig): string => `${release}.${defaultsRelease}`;
+
 const releaseOf = (config: SubscribedConfig, conceal: Conceal): Release => ({
-  revision: `${config.release}.${config.defaultsRelease}`,
+  revision: revisionOf(config),
   values: config.values,
   documents: Object.fromEntries([...config.documents.values()].map(({ name, value }) => [name, value])),
   sources: [...config.documents.values()],

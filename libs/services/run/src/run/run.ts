@@ -12,6 +12,7 @@ import { isKeyboardSignal } from '../process/signals.js';
 import type { ProcessExit } from '../process/supervised-process.js';
 import { Delivery } from './delivery.js';
 import { RunFailedError } from './errors.js';
+import { KeptKeys } from './kept-keys.js';
 import { stopSignalsOf } from './known-programs.js';
 import type { Companion, ConfigSpec, RunOptions } from './options.js';
 import { Discovery } from './output/discovery.js';
@@ -21,7 +22,7 @@ import { failureOf, ProgramMonitor } from './program-monitor.js';
 import { Program } from './program.js';
 import { Registrar } from './registrar.js';
 import { RejectionRetry } from './rejection-retry.js';
-import { deliverTo, type Release } from './release.js';
+import { deliverTo, type Release, revisionOf } from './release.js';
 import { RequestScraper } from './request-scraper.js';
 import { StalenessLog } from './staleness-log.js';
 
@@ -112,9 +113,10 @@ export class Run {
     if (signal.aborted) return;
     this.#subscription = config && (await this.#subscribe(config, delivery));
     this.#subscription?.setHealthy(this.#isHealthy);
-    this.#subscription?.setReservations?.(() => ({
+    this.#subscription?.setReservations?.((taken) => ({
       restartReason: delivery.hiddenChange,
       hiddenVariables: delivery.hiddenVariables,
+      ...delivery.keptKeys.reservationsOf(revisionOf(taken)),
     }));
     const started = this.#subscription?.started() ?? delivery.apply(NO_RELEASE, new AbortController().signal);
     this.#isStarted = await endsWithin(this.#clock, config ? timing.waitMs : Infinity, started, signal);
@@ -240,6 +242,11 @@ export class Run {
       discovery: this.#discovery,
       stagger: new Stagger({ ...options, onPutOff: (kind) => this.#subscription?.setPutOff?.(kind) }),
       rejectionRetry,
+      keptKeys: new KeptKeys({
+        options,
+        stopping: this.#stopping.signal,
+        onRestart: () => this.#subscription?.applyAgain?.(),
+      }),
       stopping: this.#stopping.signal,
       drained: this.#drained.signal,
     });

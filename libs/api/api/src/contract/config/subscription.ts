@@ -82,11 +82,13 @@ export interface ConfigSubscriptionHandle extends AsyncDisposable {
   setCountProblem?(problem: string | undefined): void;
   /** Lets the process say that it runs a release, but cannot use all of its values. @hidden */
   setReservations?(
-    reservationsOf: () => {
+    reservationsOf: (config: SubscribedConfig) => {
       readonly restartReason?: RejectionReason | undefined;
       readonly hiddenVariables?: readonly string[];
     },
   ): void;
+  /** Offers the release in force to `apply` again, and reports the outcome, after a reservation has ended. @hidden */
+  applyAgain?(): void;
   /** Says which drain holds back the restart of the process, or `undefined` if none does any more. @hidden */
   setPutOff?(reason: 'drained' | 'last-serving' | undefined): void;
   /** Whether a gate is reading the counts now. A process that has to fetch its counts should then do so every second. */
