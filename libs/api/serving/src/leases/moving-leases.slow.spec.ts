@@ -56,6 +56,20 @@ describe('clients that move to another platform', () => {
     },
   );
 
+  it('cost no write each if all platforms die, and are replaced before their sessions end', async () => {
+    const stage = new CountingStage();
+    const old = [await platformOn(stage), await platformOn(stage), await platformOn(stage)];
+    const leaseIds = await stage.grant(old[0]!, 600);
+    await stage.beat(leaseIds, 3, (round) => old[round]!);
+    const fresh = [await platformOn(stage), await platformOn(stage), await platformOn(stage)];
+    await stage.beat(leaseIds, 1, () => fresh[0]!);
+    stage.requests.length = 0;
+    for (const platform of old) kill(stage, platform);
+    await stage.beat(leaseIds, 6, () => fresh[0]!);
+    expect(stage.requests.filter((type) => type === OpCode.setData || type === OpCode.multi).length).toBeLessThan(30);
+    expect(await stage.running(fresh[1]!)).toBe(600);
+  });
+
   it('get back no more time than a short interruption of their platform has taken', async () => {
     const stage = new CountingStage();
     const platform = await platformOn(stage, {}, 10_000);

@@ -16,8 +16,8 @@
 /** A process is not asked about until it has been silent for this multiple of its longest gap between two renewals. */
 const GAPS_BEFORE_ASKING = 1.5;
 /**
- * After this many platforms have left without a sign of life from the process, its lease is asked about at once. Otherwise a platform in a
- * crash loop would keep the lease alive forever.
+ * After this many platforms have left without a sign of life from the process, its silence counts from the first of them. Otherwise a
+ * platform in a crash loop would keep the lease alive forever.
  */
 const RESTARTS_BEFORE_ASKING = 2;
 
@@ -52,6 +52,8 @@ interface TimedLease {
   longestGapMs: number | undefined;
   /** How often the time has started again since the last sign of life, because a platform has left. */
   restarts: number;
+  /** The working time of the first of those restarts. It has no meaning while there has been none. */
+  firstRestartMs: number;
   /**
    * The number of the last roll call that found no later sign of life, or 0 if there has been no such roll call since the last sign of
    * life.
@@ -219,7 +221,8 @@ export class LeaseClock {
       if (stage !== 'running') continue;
       this.#scheduleScan(lease);
       const isSuspicious =
-        lease.restarts >= RESTARTS_BEFORE_ASKING || silenceMs >= Math.max(ttlMs / 2, GAPS_BEFORE_ASKING * longestGapMs);
+        now.workingMs >= crashLoopSuspectedAtMs(lease) ||
+        silenceMs >= Math.max(ttlMs / 2, GAPS_BEFORE_ASKING * longestGapMs);
       if (silenceMs >= ttlMs || lease.isSuspected || (isSuspicious && (earlyLeft -= 1) >= 0))
         named.push([leaseId, lease]);
       else if (lease.heardAtMs === undefined && silenceMs >= ttlMs / 2 && adopted.length < limits.earlyAbsencesMax)
@@ -344,6 +347,7 @@ export class LeaseClock {
       if (!isAsked) lease.stage = 'running';
       lease.fromMs = now.workingMs;
       lease.startedAtMs = now.monotonicMs;
+      if (lease.restarts === 0) lease.firstRestartMs = now.workingMs;
       lease.restarts += 1;
     }
   }
@@ -373,6 +377,7 @@ export class LeaseClock {
       heardAtMs: undefined,
       longestGapMs: undefined,
       restarts: 0,
+      firstRestartMs: 0,
       silentInRollCall: 0,
       refundedMs: 0,
       askedForMs: 0,
@@ -387,6 +392,14 @@ export class LeaseClock {
     const dueMs = isSuspected || restarts >= RESTARTS_BEFORE_ASKING ? -Infinity : fromMs + ttlMs / 2;
     if (dueMs < this.#quietUntilMs) this.#quietUntilMs = dueMs;
   }
+}
+
+/**
+ * Returns the working time from which a lease is asked about although its time keeps starting again. The process first gets half of its
+ * time to renew, because platforms that have died together also leave together, and a question would make each next renewal a write.
+ */
+function crashLoopSuspectedAtMs({ firstRestartMs, restarts, ttlMs }: TimedLease): number {
+  return restarts >= RESTARTS_BEFORE_ASKING ? firstRestartMs + ttlMs / 2 : Infinity;
 }
 
 function renew(lease: TimedLease, now: Moment): void {

@@ -253,11 +253,12 @@ describe('when a platform leaves', () => {
     expect([leftMs(7000), clock.isSilent('a')]).toEqual([left, true]);
   });
 
-  it('for the second time, the lease is asked about at once, so that a crash loop cannot keep it', () => {
+  it('for the second time, the silence counts from the first time, so that a crash loop cannot keep the lease', () => {
     clock.platformLeft(NEVER_ANSWERED, at(2000));
     expect(asked(2000)).toEqual([]);
     clock.platformLeft(NEVER_ANSWERED, at(3000));
-    expect([asked(3000, { absencesMax: 1, earlyAbsencesMax: 0 }), asked(3001)]).toEqual([[], ['a']]);
+    clock.platformLeft(NEVER_ANSWERED, at(6000));
+    expect([asked(6999), asked(7000, { absencesMax: 1, earlyAbsencesMax: 0 }), asked(7001)]).toEqual([[], [], ['a']]);
   });
 });
 
