@@ -100,6 +100,8 @@ export interface BenchOptions {
   readonly baseline: string | undefined;
   /** Whether to print JSON instead of the table. */
   readonly json: boolean;
+  /** Whether to draw the run's headline ratios into the manual's chart. */
+  readonly hasChart: boolean;
 }
 
 /** The help that `--help` prints. */
@@ -139,6 +141,7 @@ ${Object.entries(ROW_GROUPS)
   --baseline DIR     compare CPU time with another built checkout of Corral, in pairs; rows: set create get mix single ${MILLION_ROW_NAME} ${LEASES_ROW_NAME}
                        the row "${FLEET_ROW_NAME}" runs against both builds in turn
   --json             print JSON instead of the table
+  --chart            replace the ratios in docs/performance.svg that this run measures
 `;
 
 /** Thrown when the command line cannot be understood; the message says what is allowed. */
@@ -176,6 +179,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
       'java-args': { type: 'string', default: '' },
       baseline: { type: 'string' },
       json: { type: 'boolean', default: false },
+      chart: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   });
@@ -209,6 +213,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | undefined 
     javaArguments: words(values['java-args']),
     baseline: values.baseline,
     json: values.json,
+    hasChart: values.chart,
   };
 }
 

@@ -171,14 +171,14 @@ function describeLoads(options: BenchOptions): string {
 async function measureRows(
   options: BenchOptions,
   progress: (line: string) => void,
-): Promise<{ json: object; table: string }> {
+): Promise<{ figures: readonly Figure[]; json: object; table: string }> {
   if (options.baseline !== undefined) {
     const comparisons = await compareWithBaseline(options.baseline, options, progress);
-    return { json: { comparisons }, table: renderComparisons(comparisons) };
+    return { figures: [], json: { comparisons }, table: renderComparisons(comparisons) };
   }
   const figures = await measureAll(options, progress);
   const measured = figures.map((figure) => ({ ...figure, met: goalMet(figure) ?? null }));
-  return { json: { figures: measured }, table: renderTable(figures) };
+  return { figures, json: { figures: measured }, table: renderTable(figures) };
 }
 
 async function main(): Promise<number> {
@@ -203,6 +203,8 @@ async function main(): Promise<number> {
       `${describeMachine(environment)}\n${tables.filter((table) => table !== undefined).join('\n\n')}\n`,
     );
   }
+  // The library of charts is large, and would change the heap of the benchmark's own clients if it were loaded before them.
+  if (options.hasChart) (await import('./chart.js')).updateChart(rows?.figures ?? [], fleet?.lines ?? []);
   return fleet === undefined || fleet.failures.length === 0 ? 0 : 1;
 }
 

@@ -72,7 +72,7 @@ export function goalMet(figure: Figure): boolean | undefined {
 }
 
 /** What Corral's figure is divided by. Where etcd and Consul both have a figure, it is a cost, and the lower one counts. */
-function peerOf({ apache, etcd, consul, rival }: Figure): number | undefined {
+export function peerOf({ apache, etcd, consul, rival }: Figure): number | undefined {
   if (etcd !== undefined && consul !== undefined) return Math.min(etcd, consul);
   return apache ?? etcd ?? consul ?? rival;
 }
