@@ -89,6 +89,11 @@ const KNOWN_LATER: Readonly<Record<string, (stage: Stage) => Promise<string> | s
   '127.0.0.1:2181': ({ servers }) => servers,
   '0x10000abcd0000': (stage) => stage.idleSession(),
   HASH: (stage) => stage.planHash(),
+  ID: async () => {
+    const at = `${new Date(Date.now() + 86_400_000).toISOString().slice(0, 10)} 18:00 UTC`;
+    const { output } = await commands.run(['config', 'set', 'shop/web', 'later=1', '--at', at]);
+    return /^scheduled shop\/web (\S+)/m.exec(output)?.[1] ?? output;
+  },
 };
 
 let ensemble: ProcessEnsemble;
