@@ -47,6 +47,9 @@ const set = (values: Record<string, string>, more = {}) => stage.run(store.publi
 const later = (afterMs: number, values: Record<string, string>, more = {}) =>
   stage.run(store.schedule.add(request(values, more), stage.clock.wallClockMs() + afterMs));
 const values = async () => (await stage.run(store.effective(SCOPE, { decrypt: true }))).values;
+const step = (flag: object, more = {}) => ({ edits: [{ name: 'flags.search', flag }], ...more });
+const tenant = (value: string) => ({ attribute: 'tenant', operator: 'is', value });
+const summary = async () => (await stage.run(store.keys.list(SCOPE))).flags![0]!.summary;
 const list = () => stage.run(store.schedule.list(SCOPE));
 const problems = async () => (await stage.run(store.schedule.problems())).map(({ outcome }) => outcome?.reason);
 
@@ -188,8 +191,6 @@ describe('a change for later', () => {
 
   it('conflicts with a change of a flag only in the setting that its step names', async () => {
     await startScheduler();
-    const step = (flag: object) => ({ edits: [{ name: 'flags.search', flag }] });
-    const tenant = (value: string) => ({ attribute: 'tenant', operator: 'is', value });
     await set({}, step({ isNew: true, isOn: true, add: [tenant('acme')] }));
     await later(5000, {}, step({ share: 10 }));
     await later(6000, {}, step({ isOn: true }));
@@ -223,6 +224,17 @@ describe('a change for later', () => {
     expect(await list()).toMatchObject([{ id, status: 'cancelled' }]);
     expect(await values()).toMatchObject({ pool: 5 });
   });
+});
+
+it('reports a temporary secret that stays because its encryption key has been removed', async () => {
+  await set({ password: 'lasting' });
+  await set({ password: 'passing' }, { forMs: MINUTE });
+  const fresh = { id: 'two', key: Buffer.alloc(32, 8) };
+  store = stage.store(client, { keys: new KeyRing([fresh, keys.primary]) });
+  await stage.run(store.reencrypt(SCOPE));
+  await startScheduler(new KeyRing([fresh]));
+  await stage.pass(MINUTE + 5000);
+  expect(await problems()).toEqual([expect.stringContaining('needs the encryption key one')]);
 });
 
 describe('a temporary change', () => {
@@ -263,16 +275,11 @@ describe('a temporary change', () => {
   );
 
   it.each([true, false])('switches a flag back to %s, and keeps the share that it has got meanwhile', async (isOn) => {
-    const step = (flag: object, more = {}) => ({ edits: [{ name: 'flags.search', flag }], ...more });
-    const summary = async () => (await stage.run(store.keys.list(SCOPE))).flags![0]!.summary;
     await set({}, step({ isNew: true, isOn, share: 10 }));
     await later(5000, {}, step({ share: 50 }));
     await set({}, step({ isOn: !isOn }, { forMs: MINUTE }));
     await stage.pass(40_000);
     await set({}, step({ isOn: !isOn }, { forMs: MINUTE }));
-    expect((await set({}, step({ isOn: !isOn }))).warnings).toEqual([
-      expect.stringContaining('the present value ends'),
-    ]);
     await stage.pass(40_000);
     expect(await summary()).toMatch(isOn ? /^off.*50 %/u : /^on.*50 %/u);
     await stage.pass(30_000);
@@ -280,11 +287,53 @@ describe('a temporary change', () => {
     expect(await problems()).toEqual([]);
   });
 
+  it('ends a share and each rule of a flag at its own time, and keeps the switch that it has got meanwhile', async () => {
+    await set({}, step({ isNew: true, isOn: true, share: 10 }));
+    await set({}, step({ share: 50 }, { forMs: 10_000 }));
+    await set({}, step({ isOn: true, add: [tenant('acme')] }, { forMs: 40_000 }));
+    await set({}, step({ isOn: true, add: [tenant('beta')] }, { forMs: 20_000 }));
+    await set({}, step({ isOn: false }));
+    await stage.pass(25_000);
+    expect(await summary()).toBe('off (when on: tenant acme, and 10 % of the others)');
+    await stage.pass(20_000);
+    expect([await summary(), await problems()]).toEqual(['off (when on: 10 % of the users)', []]);
+  });
+
+  it('switches an inherited flag back although it has got a rule meanwhile', async () => {
+    await set({ 'flags.search': 'true' }, { scope: 'shop' });
+    await set({}, step({ isOn: false }, { forMs: 10_000 }));
+    await set({}, step({ add: [tenant('acme')] }));
+    await stage.pass(15_000);
+    expect(await summary()).toBe('on for tenant acme');
+  });
+
+  it('stays if an edit, a step or a commit asks for its value without an end, but not for a commit of another key', async () => {
+    const file = (content: string) => ({ changes: [{ name: 'main', format: 'yaml', content }], file: 'main.yaml' });
+    await set({}, file('pool: 5\nsale: false\n'));
+    await set({}, step({ isNew: true, isOn: true }));
+    for (const change of [{ level: 'debug' }, { pool: '50' }, { sale: 'true' }] as Record<string, string>[])
+      await set(change, { forMs: 10_000 });
+    await set({}, step({ isOn: false }, { forMs: 10_000 }));
+    expect((await set({ level: 'debug' })).warnings).toEqual([expect.stringContaining('is no longer reverted')]);
+    await set({}, step({ isOn: false }));
+    await set({}, file('pool: 50\nsale: false\n'));
+    await stage.pass(15_000);
+    expect(await values()).toEqual({ level: 'debug', pool: 50, sale: false, flags: { search: false } });
+    expect(await problems()).toEqual([]);
+  });
+
+  it('cannot be kept by an editor of another section', async () => {
+    await set({ level: 'debug' }, { forMs: 10_000 });
+    const editor = stage.store(client, { keys }).limitedTo({ ...rightsOf('bob'), sectionsIn: () => ['flags'] });
+    await stage.run(editor.publish(request({ level: 'debug' }, as('bob'))));
+    await stage.pass(15_000);
+    expect(await values()).toMatchObject({ level: 'info' });
+  });
+
   it('is refused if nothing would end, or if it would move the end of other keys', async () => {
     await expect(set({ level: 'info' }, { forMs: MINUTE })).rejects.toThrow('has these values already');
     await set({ level: 'debug', pool: '6' }, { forMs: MINUTE });
     await expect(set({ level: 'trace' }, { forMs: MINUTE })).rejects.toThrow('also has pool');
-    expect((await set({ level: 'debug' })).warnings).toEqual([expect.stringContaining('the present value ends at')]);
   });
 
   it('needs one approval for its beginning and its end, and its author cannot make it permanent', async () => {
@@ -302,6 +351,7 @@ describe('a temporary change', () => {
     expect(await stage.run(store.release(SCOPE, 2))).toMatchObject({ approvedBy: 'token:bob', scheduled: id });
     const [end] = await list();
     await expect(stage.run(store.schedule.cancel(SCOPE, end!.id, as('ada')))).rejects.toThrow('another identity');
+    expect((await set({ level: 'debug' })).warnings).toEqual([expect.stringContaining('the present value ends at')]);
     await stage.pass(20_000);
     expect(await values()).toMatchObject({ level: 'info' });
     expect(await stage.run(store.approvals.list('shop'))).toHaveLength(1);

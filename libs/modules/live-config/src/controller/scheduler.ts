@@ -7,7 +7,7 @@ import type { ConfigStore } from '../store/config-store.js';
 import { Publisher, UNANSWERED } from '../store/publishing/publisher.js';
 import { recordRolloutOutcome } from '../store/schedule/rollout-outcome.js';
 import { dismissed } from '../store/schedule/schedule.js';
-import { findConflict } from '../store/schedule/timed-keys.js';
+import { findConflict, findUnreadableSecret } from '../store/schedule/timed-keys.js';
 import { ended, type IndexEntry, type TimedProposal } from '../store/schedule/timed-proposals.js';
 import { TimedPublisher } from '../store/schedule/timed-publisher.js';
 import type { StoreParts } from '../store/store-parts.js';
@@ -138,7 +138,10 @@ export class Scheduler {
     const current = stable?.release ?? 0;
     if (removal !== undefined && timing.checkedRelease > 0)
       return this.#end(proposal, timing.reverts ? 'replaced' : 'failed', 'the configuration was removed', signal);
-    const conflict = await findConflict(timing, current, { scope, keys, reader, signal });
+    const context = { scope, keys, reader, signal };
+    const conflict = await findConflict(timing, current, context);
+    const unreadable = conflict !== undefined || isDue ? await findUnreadableSecret(timing, context) : undefined;
+    if (unreadable !== undefined) return this.#end(proposal, 'failed', unreadable, signal);
     if (conflict !== undefined) {
       const isTakenOver = timing.reverts !== undefined && conflict.isComplete;
       return this.#end(proposal, isTakenOver ? 'replaced' : 'failed', conflict.reason, signal);

@@ -51,6 +51,8 @@ export interface Draft {
   readonly findings?: Pick<ReleaseResult, 'failedRelease' | 'kept' | 'warnings'> & {
     readonly keptSecrets?: readonly DocumentKeyName[] | undefined;
     readonly undone?: readonly OutsideEdit[];
+    /** The keys that the file has changed to the value that they have already. */
+    readonly confirmed?: readonly DocumentKeyName[];
     /** The documents of the file that differ from what is remembered of it. */
     readonly news?: readonly string[] | undefined;
   };

@@ -13,7 +13,7 @@ import type { KeyEdit } from '../values/keys/types.js';
 import { isSharedDocument } from '../values/references/marks.js';
 import { mergeLayers } from '../values/removals.js';
 import { type ConfigValue, isEqualValue } from '../values/tree.js';
-import type { State } from './inputs.js';
+import type { LookUp, State } from './inputs.js';
 import { type KeyLayer, maskedValue } from './key-layers.js';
 
 /** A definition goes to this document if its own is flat, and can therefore hold neither lists of rules nor types. */
@@ -47,6 +47,16 @@ const keysOfFlag = ({ keys }: KeyLayer, name: string): string[] =>
 
 const valueIn = (layers: readonly KeyLayer[], name: string): ConfigValue | undefined =>
   flagsIn(mergeLayers(layers.map(({ tree }) => tree))).get(name.slice('flags.'.length));
+
+/** Returns a flag as a step would find it, which may be an inherited one. Its secrets are not masked. */
+export async function readFlag(
+  { name, profile }: Pick<KeyEdit, 'name' | 'profile'>,
+  lookUp: LookUp,
+): Promise<ConfigValue | undefined> {
+  const profiles = profile === undefined ? [] : [profile];
+  const own = (await lookUp.layers(profiles)).filter(({ document }) => !isSharedDocument(document));
+  return valueIn([...(await lookUp.defaultLayers(profiles)), ...own], name);
+}
 
 async function resolveStep({ name, profile }: KeyEdit, step: FlagStep, { lookUp }: State): Promise<FlagEdits> {
   const profiles = profile === undefined ? [] : [profile];

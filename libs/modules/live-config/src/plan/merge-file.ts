@@ -38,6 +38,8 @@ export interface MergedFile extends Pick<Supply, 'asOf' | 'undone'> {
   readonly kept: readonly DocumentKeyName[];
   /** The documents that differ from what is remembered of the source. */
   readonly news: readonly PreparedChange[];
+  /** The keys that the source has changed to the value that they have already. */
+  readonly confirmed: readonly DocumentKeyName[];
 }
 
 /** The versions of one document. */
@@ -101,7 +103,16 @@ export async function mergeFile(
   if (source.isFolder && last !== undefined && conflicts.length === 0)
     merged.changes = await adoptEdits(merged.changes, all, { source, last, change, conflicts }, state);
   if (conflicts.length > 0) throw conflictError(source, conflicts);
-  return { ...merged, ...memory, news };
+  return { ...merged, ...memory, news, confirmed: all.flatMap(confirmedKeysOf) };
+}
+
+function confirmedKeysOf({ file, id, present, supplied }: Versions): DocumentKeyName[] {
+  const isAsIn = ({ keys }: Side, name: string): boolean =>
+    isSameValue(keys.get(name)?.value, file.keys.get(name)?.value);
+  const names = [...new Set([...file.keys.keys(), ...supplied.keys.keys()])];
+  return names
+    .filter((name) => !isAsIn(supplied, name) && isAsIn(present, name))
+    .map((name) => ({ document: id, name }));
 }
 
 async function readVersions(

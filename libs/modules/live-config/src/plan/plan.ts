@@ -163,7 +163,7 @@ async function checkDocuments(
 
 async function findingsOf(
   { id }: Source,
-  { changes, kept, news }: MergedFile,
+  { changes, confirmed, kept, news }: MergedFile,
   last: Supply | undefined,
   warnings: readonly string[],
   state: State,
@@ -176,7 +176,7 @@ async function findingsOf(
       : [
           `nothing has changed since release ${failedRelease}, which failed and was taken back; correct it, or try again with --reapply`,
         ];
-  return { warnings: [...warnings, ...notes], kept, failedRelease, news: news.map((each) => each.id) };
+  return { warnings: [...warnings, ...notes], kept, confirmed, failedRelease, news: news.map((each) => each.id) };
 }
 
 /** A source that was first published after this one is meant to override it, so a key that it hides may still change. */

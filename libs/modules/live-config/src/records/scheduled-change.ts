@@ -1,4 +1,5 @@
 import type { DocumentDiff } from '../values/diff/documents.js';
+import type { KeyEdit } from '../values/keys/types.js';
 import type { Scope, DocumentKeyName } from '../values/names.js';
 
 /** How a scheduled change has ended. */
@@ -56,6 +57,8 @@ export interface Timing extends Omit<ScheduledChange, 'author' | 'comment' | 'cr
   readonly needsApproval?: true | undefined;
   /** Set from the release until the scheduler has seen whether it came into force, because its rollout may still fail. */
   readonly awaitsRollout?: true | undefined;
+  /** For the revert of nothing but steps of flags, the opposite steps, one for each setting. */
+  readonly stepsBack?: readonly KeyEdit[] | undefined;
   /** The source of a change that comes from a file. */
   readonly file?: string | undefined;
   /** No release up to this one conflicts with the change. It advances, so that the retention cannot take a release before it was read. */

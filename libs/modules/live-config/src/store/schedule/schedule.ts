@@ -77,43 +77,43 @@ export class Schedule {
     const identities = await identitiesOf(client, call);
     for (let attempt = 1; ; attempt += 1) {
       const before = await timed.get(checkScope(scope), checkName('id', id), call.signal);
-      await this.#checkMayCancel(before, identities, call.signal);
+      await checkMayCancel(before, identities, this.#in, call.signal);
       const outcome = { atMs: clock.wallClockMs(), by: call.by ?? this.#in.author };
       const after = isWaiting(before.timing) ? ended(before, 'cancelled', outcome) : dismissed(before);
       if (await timed.update(before, after, call.signal)) return describeTimed(after);
       if (attempt === ATTEMPTS_MAX) throw new ConflictError(before.timing.checkedRelease);
     }
   }
+}
 
-  /** @throws ForbiddenError | ConflictError */
-  async #checkMayCancel(
-    { approval: { id, scope }, identities: authors, timing }: TimedProposal,
-    identities: readonly string[],
-    signal: AbortSignal | undefined,
-  ): Promise<void> {
-    const { policies, rights } = this.#in;
-    if (timing.status === 'released' || timing.status === 'replaced') {
-      const release = timing.outcome?.release;
-      const remedy =
-        release === undefined ? '' : `; to undo it, run: corral config revert ${describeScope(scope)} ${release}`;
-      const message = `the change ${id} has been ${timing.status} already${remedy}`;
-      throw Object.assign(new ConflictError(timing.checkedRelease), { message });
-    }
-    const sections = rights?.sectionsIn(scope);
-    const outside = timing.keys.find(({ name }) =>
-      sections?.every((section) => !isWithin(withoutSetting(name), section)),
-    );
-    if (outside !== undefined)
-      throw new ForbiddenError(
-        `the token "${rights!.name}" may not cancel a change of ${nameOf(outside)}, which is outside ${sections!.join(' and ')}`,
-      );
-    // Otherwise an author could have a temporary change approved, and then make it permanent.
-    const isOwnRevert = timing.reverts !== undefined && identities.some((each) => authors.includes(each));
-    if (isOwnRevert && isWaiting(timing) && (await policies.read(scope.namespace, signal)).requireApproval)
-      throw new ForbiddenError(
-        `namespace ${scope.namespace} requires approval, so another identity must cancel the revert`,
-      );
+/** @throws ForbiddenError | ConflictError */
+export async function checkMayCancel(
+  { approval: { id, scope }, identities: authors, timing }: TimedProposal,
+  identities: readonly string[],
+  { policies, rights }: StoreParts,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  if (timing.status === 'released' || timing.status === 'replaced') {
+    const release = timing.outcome?.release;
+    const remedy =
+      release === undefined ? '' : `; to undo it, run: corral config revert ${describeScope(scope)} ${release}`;
+    const message = `the change ${id} has been ${timing.status} already${remedy}`;
+    throw Object.assign(new ConflictError(timing.checkedRelease), { message });
   }
+  const sections = rights?.sectionsIn(scope);
+  const outside = timing.keys.find(({ name }) =>
+    sections?.every((section) => !isWithin(withoutSetting(name), section)),
+  );
+  if (outside !== undefined)
+    throw new ForbiddenError(
+      `the token "${rights!.name}" may not cancel a change of ${nameOf(outside)}, which is outside ${sections!.join(' and ')}`,
+    );
+  // Otherwise an author could have a temporary change approved, and then make it permanent.
+  const isOwnRevert = timing.reverts !== undefined && identities.some((each) => authors.includes(each));
+  if (isOwnRevert && isWaiting(timing) && (await policies.read(scope.namespace, signal)).requireApproval)
+    throw new ForbiddenError(
+      `namespace ${scope.namespace} requires approval, so another identity must cancel the revert`,
+    );
 }
 
 export const dismissed = (proposal: TimedProposal): TimedProposal => ({

@@ -4,13 +4,15 @@ import { WHOLE_DOCUMENT } from '../../plan/merge-keys.js';
 import type { ReleaseRecord } from '../../records/record.js';
 import type { Timing } from '../../records/scheduled-change.js';
 import type { ReleaseRequest } from '../../records/types.js';
+import { isEncrypted, keyIdOf } from '../../values/encryption/encrypted-value.js';
 import { isWithin } from '../../values/keys/key-names.js';
 import type { KeyEdit } from '../../values/keys/types.js';
 import { documentId, type DocumentKeyName } from '../../values/names.js';
+import { leavesOf } from '../../values/tree.js';
 import { planContextOf, type ReadContext } from '../planning/stored-scope.js';
 import { proposedKeys } from '../policy/proposed-keys.js';
 import type { PlannedRelease } from '../publishing/publisher.js';
-import { readChangedSettings, settingsOfStep } from './flag-settings.js';
+import { readChangedSettings, settingsOfStep, withoutSetting } from './flag-settings.js';
 
 /** A release that has changed a key of a waiting change. */
 export interface Conflict {
@@ -62,9 +64,25 @@ const keyOfEdit = ({ document = 'main', name, profile }: KeyEdit): DocumentKeyNa
   name: name.replace(/\[\d+\].*/u, ''),
 });
 
-/** Returns the switches that these edits set. */
-export const switchesOf = (edits: readonly KeyEdit[] = []): DocumentKeyName[] =>
-  edits.flatMap((edit) => settingsOfStep(keyOfEdit(edit), { isOn: edit.flag?.isOn }));
+/** Returns the settings that the steps among these edits name. */
+export const settingsOfSteps = (edits: readonly KeyEdit[]): DocumentKeyName[] =>
+  edits.flatMap((edit) => (edit.flag === undefined ? [] : settingsOfStep(keyOfEdit(edit), edit.flag)));
+
+/** Returns the keys and the settings whose values some edits state. `corral flag on --add` is about its rule, and not about the switch. */
+export function statedBy(edits: readonly KeyEdit[] = []): DocumentKeyName[] {
+  return edits.flatMap((edit) => {
+    const key = keyOfEdit(edit);
+    if (edit.flag === undefined) return [key];
+    const others = settingsOfStep(key, { ...edit.flag, isOn: undefined });
+    return others.length > 0 ? others : settingsOfStep(key, edit.flag);
+  });
+}
+
+/** Returns the key that holds a setting of a flag. Any other key stays as it is. */
+export const holderOf = ({ document, name }: DocumentKeyName): DocumentKeyName => ({
+  document,
+  name: withoutSetting(name),
+});
 
 /** Returns the keys that a change for later depends on. Those of a flag's step are its settings, and not the keys that hold them now. */
 export function keysToWaitWith(
@@ -73,10 +91,9 @@ export function keysToWaitWith(
 ): DocumentKeyName[] {
   const steps = edits.filter(({ flag }) => flag !== undefined);
   const others = changed.filter((key) => !isAmong(key, steps.map(keyOfEdit)));
-  const settings = steps.flatMap((edit) => settingsOfStep(keyOfEdit(edit), edit.flag!));
   return [
     ...withRequestedKeys(others, { changes, edits: edits.filter((edit) => !steps.includes(edit)), file }),
-    ...settings,
+    ...settingsOfSteps(steps),
   ];
 }
 
@@ -86,6 +103,23 @@ export async function readChangeOf(record: ReleaseRecord, context: ReadContext):
   const parent = await history.context.lookUp.record(record.parent);
   const settings = await readChangedSettings(parent ?? { documents: [] }, record, context);
   return [...(await history.changedBy(record)), ...settings];
+}
+
+/** Says why a revert cannot be made if one of its secrets has a key that was removed. Such a secret would look changed in every release. */
+export async function findUnreadableSecret(
+  { keys, reverts = [] }: Timing,
+  context: ReadContext,
+): Promise<string | undefined> {
+  const history = new KeyReader(planContextOf(context));
+  const first = reverts.length === 0 ? undefined : await history.context.lookUp.record(reverts[0]!);
+  for (const release of first === undefined ? [] : [first.parent, ...reverts])
+    for (const key of keys) {
+      const values = await history.keysIn(release, key.document);
+      for (const [, leaf] of leavesOf(values?.get(key.name) ?? values?.get(WHOLE_DOCUMENT) ?? null))
+        if (typeof leaf === 'string' && isEncrypted(leaf))
+          return `${nameOf(key)} keeps its temporary value, because release ${release} needs the encryption key ${keyIdOf(leaf)}, which is missing; set the value that you want`;
+    }
+  return undefined;
 }
 
 /** Reads the releases after `timing.checkedRelease`, up to `current`. Returns `undefined` if none of them conflicts with the change. */

@@ -23,21 +23,24 @@ import {
   InvalidInputError,
   RolloutActiveError,
 } from '../../values/errors.js';
+import type { KeyEdit } from '../../values/keys/types.js';
 import { describeScope, type Scope, type DocumentKeyName } from '../../values/names.js';
 import { diffOfPlanned } from '../planning/release-plan.js';
-import { type ReadContext, readState } from '../planning/stored-scope.js';
+import { planContextOf, type ReadContext, readState } from '../planning/stored-scope.js';
 import { CALLER, identitiesOf, type OnBehalfOf } from '../policy/identity.js';
 import type { Intent, PlannedRelease, Publisher } from '../publishing/publisher.js';
 import { intentOf } from '../publishing/release-changes.js';
 import type { StoreParts } from '../store-parts.js';
-import { isSwitch, onlySwitches, readChangedSettings, stepsBackTo } from './flag-settings.js';
+import { joinSteps, readStepsBack } from './flag-settings.js';
 import {
   changedKeysOf,
   findConflict,
+  holderOf,
   isAmong,
   keysToWaitWith,
   nameOf,
-  switchesOf,
+  settingsOfSteps,
+  statedBy,
   withRequestedKeys,
 } from './timed-keys.js';
 import { limits } from '../../values/limits.js';
@@ -110,7 +113,7 @@ export class TimedPublisher {
     const timed = { id, approvedBy: decision?.by, writes: closing };
     // The revert is part of the change that was allowed, so it needs no approval of its own.
     if (timing.reverts !== undefined) {
-      const build = this.#reverting(timing.reverts, timing.keys, this.#contextOf({ scope, signal }));
+      const build = this.#reverting(timing.reverts, timing, this.#contextOf({ scope, signal }));
       return this.#publisher.make({ scope, build, touches: [], author, comment, expectedRelease, signal, timed });
     }
     const stored = await this.#in.timed.requestOf(due, signal);
@@ -130,17 +133,16 @@ export class TimedPublisher {
     return this.#publisher.plan({ ...intent, force: true });
   }
 
-  #reverting(releases: readonly number[], keys: readonly DocumentKeyName[], context: ReadContext): DraftBuilder {
+  #reverting(releases: readonly number[], { stepsBack }: Timing, context: ReadContext): DraftBuilder {
     const alsoReverts = releases.length > 1 ? releases.slice(0, -1) : undefined;
     return async (base) => {
       const state = await readState(base, context, { isFile: false });
       const change = await resolveRevert(releases, state).then(
         (changes) => ({ changes }),
         async (error: unknown) => {
-          // A flag that has got other rules or another share meanwhile keeps them, and only its switch goes back.
-          if (!(error instanceof InvalidInputError) || !keys.every(isSwitch)) throw error;
-          const before = await state.lookUp.record((await state.lookUp.record(releases[0]!))!.parent);
-          return { changes: [], edits: await stepsBackTo(before!, keys, context) };
+          // A flag keeps what somebody has changed in its other settings meanwhile.
+          if (!(error instanceof InvalidInputError) || stepsBack === undefined) throw error;
+          return { changes: [], edits: await joinSteps(stepsBack, state.lookUp) };
         },
       );
       const { draft } = await plan({ ...change, force: true }, state, budgetOf(context.scope));
@@ -195,16 +197,12 @@ export class TimedPublisher {
     const { clock, timed } = this.#in;
     const { scope, signal } = intent;
     const context = this.#contextOf(intent);
-    const changedKeys = await changedKeysOf(planned, context);
-    const requested = [...withRequestedKeys(changedKeys, request), ...switchesOf(request.edits)];
+    const { changes, edits = [], revert } = request;
+    const hasOnlySteps = changes.length === 0 && revert === undefined && edits.every(({ flag }) => flag !== undefined);
+    const ownStepsBack = hasOnlySteps ? await readStepsBack(edits, planContextOf(context).lookUp) : undefined;
+    const changed = ownStepsBack ? settingsOfSteps(ownStepsBack) : await changedKeysOf(planned, context);
+    const requested = hasOnlySteps ? [...changed, ...statedBy(edits)] : withRequestedKeys(changed, request);
     const earlier = await this.#findRevertsOf(requested, planned.base.release, context);
-    const settings = await readChangedSettings(planned.base, planned.draft, context);
-    // The end of a kill switch or a trial must outlast a new share or rule, so it depends on the switch alone.
-    const endsSwitches =
-      onlySwitches(request) &&
-      settings.length > 0 &&
-      [...settings, ...earlier.flatMap(({ timing }) => timing.keys)].every(isSwitch);
-    const changed = endsSwitches ? settings : changedKeys;
     if (changed.length + earlier.length === 0)
       throw new InvalidInputError(
         'a temporary change',
@@ -221,6 +219,7 @@ export class TimedPublisher {
         atMs: beginsAtMs + request.forMs!,
         reverts,
         keys: [...changed, ...inherited],
+        stepsBack: ownStepsBack && joinStepsBack(earlier, ownStepsBack),
         documents: [],
         checkedRelease: release,
       };
@@ -241,9 +240,13 @@ export class TimedPublisher {
     const found: TimedProposal[] = [];
     for (const each of await this.#in.timed.waitingIn(context.scope, context.signal)) {
       const { atMs, keys: own, reverts } = each.timing;
-      if (reverts === undefined || !own.some((key) => isAmong(key, keys))) continue;
+      // Two settings of a flag end apart, but the flag as a whole has a key in common with each of them.
+      const isShared = own.some(
+        (key) => isAmong(key, [...keys, ...keys.map(holderOf)]) || isAmong(holderOf(key), keys),
+      );
+      if (reverts === undefined || !isShared) continue;
       if ((await findConflict(each.timing, current, context)) !== undefined) continue;
-      const other = own.find((key) => !isAmong(key, keys));
+      const other = own.find((key) => !isAmong(holderOf(key), keys.map(holderOf)));
       if (other !== undefined)
         throw new InvalidInputError(
           'a temporary change',
@@ -280,6 +283,14 @@ export class TimedPublisher {
   #contextOf({ scope, signal }: Pick<Intent, 'scope' | 'signal'>): ReadContext {
     return { scope, keys: this.#in.keys, reader: this.#in.reader, signal };
   }
+}
+
+/** A setting gets its value from before the first temporary change. The result is `undefined` if one of them has replaced a whole key. */
+function joinStepsBack(earlier: readonly TimedProposal[], own: readonly KeyEdit[]): KeyEdit[] | undefined {
+  if (earlier.some(({ timing }) => timing.stepsBack === undefined)) return undefined;
+  const known = earlier.flatMap(({ timing }) => timing.stepsBack!);
+  const settings = settingsOfSteps(known);
+  return [...known, ...own.filter((step) => !isAmong(settingsOfSteps([step])[0]!, settings))];
 }
 
 /** A folder and a schema stand for a whole state, which a revert of keys cannot restore. @throws InvalidInputError */
