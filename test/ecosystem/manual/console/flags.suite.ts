@@ -16,7 +16,7 @@ export function flagsSuite(stage: () => ConsoleStage): void {
       await page.getByRole('textbox', { name: 'Name' }).fill('cart');
       await click(page, 'Add a rule');
       await page.getByLabel('Attribute').fill('tenant');
-      await page.getByPlaceholder('Values').fill('acme');
+      await page.getByPlaceholder('Values').fill(' acme,');
       await page.getByLabel('tenant', { exact: true }).fill('acme');
       await page.getByText('This user gets the feature.').waitFor();
       await click(page, 'Review …');

@@ -2,7 +2,7 @@ import { Button, CloseButton, Group, Input, NumberInput, Select, Stack, TagsInpu
 import { mdiPlus } from '@mdi/js';
 import type { Dispatch, SetStateAction } from 'react';
 import { Icon } from '../../../common/ui/icon.js';
-import type { FlagDraft, RuleRow } from './flag-draft.js';
+import { editedValues, type FlagDraft, type RuleRow } from './flag-draft.js';
 
 const OPERATORS = [
   { value: 'is', label: 'is one of' },
@@ -95,7 +95,7 @@ function RuleFields({ row, onChange, onRemove }: RuleFieldsProps): React.JSX.Ele
           aria-label="Values"
           placeholder={values.length === 0 ? 'Values, such as acme' : ''}
           value={[...values]}
-          onChange={(next) => onChange({ values: next })}
+          onChange={(next) => onChange({ values: editedValues(values, next) })}
           searchValue={typed}
           onSearchChange={(text) => onChange({ typed: text })}
           isDuplicate={(value, all) => all.includes(value)}

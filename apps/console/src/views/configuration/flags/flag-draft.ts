@@ -8,8 +8,14 @@ export interface RuleRow extends Omit<FlagRule, 'value'> {
   readonly typed?: string;
 }
 
-export const valuesOf = ({ typed = '', values }: RuleRow): string[] =>
-  [...new Set([...values, typed.trim()])].filter(Boolean);
+/** People type and paste lists, and a value that keeps a separator or the space after it would match nobody. */
+const splitValues = (text: string): string[] => text.split(/[,\t\n]/u).map((value) => value.trim());
+
+/** Returns the values of a row after its field has changed. Those that it had stay as they are, so that the form changes no rule unasked. */
+export const editedValues = (known: readonly string[], given: readonly string[]): string[] =>
+  [...new Set(given.flatMap((text) => (known.includes(text) ? text : splitValues(text))))].filter(Boolean);
+
+export const valuesOf = ({ typed = '', values }: RuleRow): string[] => editedValues(values, [...values, typed]);
 
 export interface FlagDraft {
   readonly isOn: boolean;
