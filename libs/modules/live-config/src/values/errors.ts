@@ -108,7 +108,7 @@ export class RolloutActiveError extends ConflictError {
     super(
       current,
       [],
-      `; release ${rolloutRelease} is being rolled out: promote or abort it first, or release an emergency`,
+      `; release ${rolloutRelease} is being rolled out: promote or abort it first, or pass --emergency REASON`,
     );
   }
 }

@@ -18,7 +18,7 @@ export function PlanSummary({
   readonly isEmergency?: boolean;
 }): React.JSX.Element {
   const { groups = [], rollingOut, stages = [] } = plan;
-  const remedy = isEmergency ? 'This release aborts it.' : 'Wait for it, or abort it.';
+  const remedy = isEmergency ? 'This release aborts it.' : 'Wait for it, or abort it, as an emergency does.';
   const warnings = [
     ...(rollingOut === undefined ? [] : [`Release ${rollingOut} is being rolled out. ${remedy}`]),
     ...(plan.warnings ?? []),
