@@ -38,6 +38,7 @@ export interface UnprovenSources {
 /** A release with its keys. It has no values, because the controller keeps it in memory. */
 interface Entry extends Omit<WatchedRelease, 'isFinal' | 'isUnread'> {
   readonly isEmergency: boolean;
+  readonly narrowsFlags: boolean;
   /** The profile of each changed document. */
   readonly profiles: readonly (string | undefined)[];
 }
@@ -89,7 +90,7 @@ export class UnprovenReleases {
     return (this.#releases = changing.map((entry) => ({
       ...entry,
       isUnread: isUnread(entry),
-      isFinal: isFinal(entry),
+      isFinal: entry.narrowsFlags || isFinal(entry),
     })));
   }
 
@@ -108,6 +109,7 @@ export class UnprovenReleases {
       release,
       parent: record.parent,
       isEmergency: record.emergency === true,
+      narrowsFlags: record.narrowsFlags === true,
       keys: change.map((key) => describeKey(key, encrypted.has(key.document))),
       profiles: record.changes.map(({ profile }) => profile),
     };

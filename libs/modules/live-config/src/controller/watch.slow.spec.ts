@@ -104,6 +104,30 @@ it('keeps an emergency that fails requests on purpose, and the harmless change b
   expect([valuesOf('table'), valuesOf('banner')]).toEqual([Array(3).fill('stok'), Array(3).fill('spring')]);
 });
 
+it.each([{}, { watchMs: 600_000 }])(
+  'never switches a feature on again whose route then fails, with %j',
+  async (more) => {
+    const flip = (text: string, options: object) =>
+      stage.runFor(
+        500,
+        store.publish({ scope: SCOPE, changes: [], edits: [{ name: 'flags.refund', text }], ...options }),
+      );
+    const refund = async (seconds: number): Promise<void> => {
+      for (let second = 0; second < seconds; second += 1) {
+        for (const each of replicas)
+          each.countRequest(each.get('flags.refund') === true ? 'served' : 'failed', 10, 'POST /refund');
+        await stage.pass(1000);
+      }
+    };
+    await flip('true', { emergency: 'so that it is the baseline' });
+    await refund(15);
+    await flip('false', more);
+    await refund(150);
+    expect(valuesOf('flags.refund')).toEqual([false, false, false]);
+    expect((await status()).watch?.isStanding).toBe('watchMs' in more || undefined);
+  },
+);
+
 it('gives the replica of an experiment a later change of a profile that it sees without naming it', async () => {
   await set('table', 'stok');
   await serve(200, async () => (await status()).watch?.goingBack !== undefined);

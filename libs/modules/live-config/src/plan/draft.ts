@@ -45,6 +45,8 @@ export interface Draft {
   readonly rollbackOf?: number;
   readonly revertOf?: number | undefined;
   readonly alsoReverts?: readonly number[] | undefined;
+  /** Set if the change only takes features from users. */
+  readonly narrowsFlags?: true | undefined;
   /** What must be remembered of the source that the draft comes from. */
   readonly supply?: NewSupply;
   /** What the author should know. It is not stored. */

@@ -29,6 +29,7 @@ import { KeyReader, reveal } from './key-reader.js';
 import { type MergedFile, mergeFile } from './merge-file.js';
 import { isSameValue, isSecret } from './merge-keys.js';
 import { checkKeysAreMeant } from './misspelt-keys.js';
+import { onlyNarrowsFlags } from './narrowed-flags.js';
 import { planProposed } from './rebase.js';
 import { checkEditsAreMeant, checkEffect, checkKeepsFiles, checkSpelling, type Surroundings } from './refusals.js';
 import { resolveEdits } from './resolve-edits.js';
@@ -126,7 +127,8 @@ async function planChange(change: Change, state: State, budget: TimeBudget): Pro
     );
   }
   warnings.push(...(await checkDocuments(changes, around, state.declared, force)));
-  const bound = await withSchemas(applyChanges(base, changes), change.schemas ?? {}, budget);
+  const narrowing = (await onlyNarrowsFlags(changes, before, state)) && ({ narrowsFlags: true } as const);
+  const bound = { ...(await withSchemas(applyChanges(base, changes), change.schemas ?? {}, budget)), ...narrowing };
   const draft = merged ? withSupplyOf(source, merged, bound, change, supply) : { ...bound, revertOf: revert };
   return {
     draft: { ...draft, findings: merged ? await findingsOf(source, merged, supply, warnings, state) : { warnings } },

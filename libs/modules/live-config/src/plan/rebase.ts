@@ -51,7 +51,7 @@ export async function planProposed({ base: release, draft, keys }: Proposed, con
     const document = { name, ...(profile !== undefined && { profile }), format, content, encrypted };
     changes.push(await prepareWrite(document, context.scope, context.keys, budgetOf(context.scope)));
   }
-  const { contents, ...rebased } = applyChanges(current, changes);
+  const { contents, ...rebased } = { ...applyChanges(current, changes), narrowsFlags: draft.narrowsFlags };
   if (draft.supply === undefined) return { ...rebased, contents, revertOf: draft.revertOf };
   const all = new Map([...draft.contents, ...contents].map((each) => [each.ref.hash, each]));
   return { ...rebased, contents: [...all.values()], supply: draft.supply };

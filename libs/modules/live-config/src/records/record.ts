@@ -49,6 +49,8 @@ export interface ReleaseRecord extends ReleaseOrigin {
   readonly alsoReverts?: readonly number[] | undefined;
   /** The watch has made this release for one of its experiments. It is never in force, and counts as a rollout that was not completed. */
   readonly isTest?: true;
+  /** The release only takes features from users, so the watch never undoes it. */
+  readonly narrowsFlags?: true;
   /** The release has references or shared values, which Corral 0.7.0 would misread. */
   readonly usesReferences?: true;
   /** Released in stages: whether all subscribers got to see it is written in the current release alone. */

@@ -216,6 +216,9 @@ export function suspectsInWords(watch: ReleaseWatch): string {
 export function watchInWords(watch: ReleaseWatch): string {
   const { goingBack, isStanding, reason, release, result, status } = watch;
   if (reason === undefined && status === 'passed') return passInWords(watch, release);
+  // The newest of several releases may be an emergency, which never goes back.
+  if (reason === undefined && unprovenOf(watch).length > 1)
+    return `the changes up to release ${release} are being watched`;
   if (reason === undefined) return `release ${release} is being watched, and goes back if it does harm`;
   const test = goingBack && testInWords(goingBack);
   const standing = isStanding === true && 'the symptom goes on';

@@ -16,7 +16,7 @@ export interface WatchedRelease {
   readonly keys: readonly ChangedKey[];
   /** Whether it is known that no running replica reads one of its keys. */
   readonly isUnread: boolean;
-  /** Whether it is an emergency, such as the undoing of a bad change, whose keys no test may take back. */
+  /** Whether no test may take its keys back, because it is an emergency, such as the undoing of a bad change, or switches a feature off. */
   readonly isFinal?: boolean | undefined;
 }
 

@@ -75,6 +75,22 @@ describe.each(['the same name', 'a new name'])('if a process restarts under %s, 
     expect(ended.restores).toBe(1);
   });
 
+  it('rolls back a secret with which every new process ends at once', () => {
+    const fleet = new SimulatedFleet(3);
+    let last: SimulatedReplica | undefined;
+    const ended = fleet.run(
+      () => undefined,
+      () => {
+        if (fleet.second === -1) fleet.release({ wasSecret: true });
+        const isRunning = last !== undefined && last.diedAtS === undefined;
+        if (fleet.second < 30 || fleet.second % 10 !== 0 || isRunning) return;
+        last = fleet.start(naming === 'a new name' ? `web-${fleet.second}` : 'web-3');
+        if (fleet.has(last, 2)) last.diedAtS = fleet.second;
+      },
+    );
+    expect(ended.undoes).toEqual([2]);
+  });
+
   it('lets only one replica crash again to confirm that the release is the cause', () => {
     const crashedAtS: number[] = [];
     const ended = crash(

@@ -219,13 +219,14 @@ export class Investigation {
   }
 
   #chooseTesters({ bystanders, crashed }: CrashSuspicion, replicas: readonly string[], round: Round): CrashTesters {
-    if (!this.#replacesSecret(round)) {
+    // A process that cannot start has no name to choose, and if one survives without the secret, all get the old one anyway.
+    const hasFailedStarts = bystanders !== undefined;
+    if (hasFailedStarts || !this.#replacesSecret(round)) {
       const staying = this.#uncrashed.length <= STAYING_MAX ? this.#uncrashed : undefined;
       return { replicas, staying, isForOneReplica: false };
     }
     // Any number of processes may start at the same moment, so an old secret goes only to a name.
-    const witnesses = [...this.#ranked.filter((name) => bystanders?.has(name) !== true), ...crashed];
-    return { replicas: witnesses.slice(0, 1), staying: undefined, isForOneReplica: true };
+    return { replicas: [...this.#ranked, ...crashed].slice(0, 1), staying: undefined, isForOneReplica: true };
   }
 
   #findAnswering(round: Round, side: TestSide | undefined): string[] {

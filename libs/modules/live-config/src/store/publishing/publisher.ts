@@ -220,7 +220,9 @@ export class Publisher {
         ...(references?.preconditions ?? []),
         ...(intent.skipsSchemas === true ? [] : await this.#in.check.check(scope, judged, draft, call)),
       ];
-      const staging = isStaged ? await this.#stage(policy, { ...intent, ...judging }, record) : AT_ONCE;
+      // The routes of a feature that is switched off may refuse requests, which must not fail its canaries.
+      const gating = { ...intent, ...judging, ...(draft.narrowsFlags && { allowRefusals: true }) };
+      const staging = isStaged ? await this.#stage(policy, gating, record) : AT_ONCE;
       // A rollback is the way out of an incident, so nothing may hold it up. A retry does not ask the replicas again.
       const mayFail = !force && (repeats ?? draft.rollbackOf) === undefined && record.changes.length > 0;
       if (mayFail && draft.revertOf === undefined) await checkKeepsFlagsInUse(record, draft, context);

@@ -417,7 +417,7 @@ function checkBase({ expectedRelease, touches }: Commit, first: ReleaseRecord | 
 
 function recordOf(
   { author, comment, isTest, origin }: Commit,
-  { alsoReverts, documents, schemas, revertOf, rollbackOf }: Draft,
+  { alsoReverts, documents, narrowsFlags, schemas, revertOf, rollbackOf }: Draft,
   { base, current }: { readonly base: ReleaseRecord; readonly current: CurrentRelease },
   release: number,
   { id, createdAtMs }: Attempts,
@@ -436,6 +436,7 @@ function recordOf(
     ...(revertOf === undefined ? {} : { revertOf }),
     ...(alsoReverts === undefined ? {} : { alsoReverts }),
     ...(rollbackOf === undefined ? {} : { rollbackOf }),
+    ...(narrowsFlags && { narrowsFlags }),
     ...(isTest === true && { isTest, isGradual: true }),
     documents,
     schemas,

@@ -23,15 +23,17 @@ export function watchAfter(
   isStaged: boolean,
   judging: JudgingOptions = {},
 ): ReleaseWatch | undefined {
-  const { author, changes, emergency, parent, release, rollbackOf } = record;
+  const { author, changes, emergency, narrowsFlags, parent, release, rollbackOf } = record;
   if (record.isTest === true) return watch;
   if (isStaged) return suspendWatch(watch);
   const isAutomaticUndo = author === CONTROLLER && emergency === true;
+  const isKillSwitch = narrowsFlags === true && judging.watchMs === undefined;
+  const isExempt = isKillSwitch || isUnwatched(record, judging);
   // An emergency, such as the rotation of a leaked key, proves nothing about the changes before it.
-  const isEmergencyChange = rollbackOf === undefined && isUnwatched(record, judging);
+  const isEmergencyChange = rollbackOf === undefined && isExempt;
   const leavesUnproven = watch !== undefined && isOpen(watch) && (rollbackOf ?? Infinity) > baselineOf(watch);
   if ((isAutomaticUndo || isEmergencyChange) && leavesUnproven) return watchAfterEmergency(watch, release, parent);
-  if (isUnwatched(record, judging)) return undefined;
+  if (isExempt) return undefined;
   if (changes.length === 0) return continueWatch(watch, release);
   return startWatch(release, parent, judging, (emergency ?? rollbackOf) === undefined ? watch : undefined);
 }
