@@ -9,7 +9,7 @@ import type { CoordinatorConfig } from './configuration/coordinator-config.js';
 import { loadConfiguration, type LoadedConfiguration } from './configuration/load-configuration.js';
 import { refuseOpenPorts } from './configuration/open-ports.js';
 import { scrapeMember } from './metrics/scrape-member.js';
-import { CoordinatorServer } from './server/coordinator-server.js';
+import { CoordinatorServer, type HostWords } from './server/coordinator-server.js';
 import type { Coordinator } from './server/coordinator.js';
 import { refuseDataOfOtherUser } from './server/files/data-owner.js';
 import { recordVolumes, refuseLostVolume } from './server/files/data-volumes.js';
@@ -35,8 +35,7 @@ export interface MemberPlace {
   readonly scrape?: () => Promise<string>;
   /** The member's id and data directory, which only one process on a machine can have at a time. */
   readonly home?: string;
-  /** Returns how often the member has answered the word `time`, which shows whether an address leads to this very process. */
-  readonly timeAnswerCount?: () => number;
+  readonly words?: HostWords;
 }
 
 /** Starts the companion. It is called once the member serves clients. */
@@ -81,7 +80,7 @@ export async function serve(
       await life.accompany(startCompanion, {
         ...memberPlaceOf(loaded, coordinator),
         scrape: () => scrapeMember(coordinator),
-        timeAnswerCount: () => coordinator.timeAnswerCount,
+        words: coordinator.words,
         home: `${loaded.config.ensemble?.serverId ?? 0}:${resolve(loaded.config.dataDirectory)}`,
       });
   } catch (error) {

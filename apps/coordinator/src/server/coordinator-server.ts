@@ -39,6 +39,14 @@ interface Running {
   readonly tracing: MemberTracing | undefined;
 }
 
+/** The state behind the four-letter words with which the hosts of a cluster find a clone. */
+export interface HostWords {
+  /** How often this process has answered `time`, which shows whether an address leads to this very process. */
+  timeAnswerCount: number;
+  /** What this process answers to `addr`. */
+  hostAddresses: string;
+}
+
 /** Runs a member on real files and sockets. It builds the components, starts them in order, and stops them in reverse order. */
 export class CoordinatorServer implements Coordinator {
   readonly facts: ServerFacts;
@@ -47,8 +55,7 @@ export class CoordinatorServer implements Coordinator {
   onFatal = (error: Error): void => {
     throw error;
   };
-  /** How often this process has answered the word `time`. */
-  timeAnswerCount = 0;
+  readonly words: HostWords = { timeAnswerCount: 0, hostAddresses: '' };
   readonly #duplicateIds = new DuplicateIds();
   readonly #config: CoordinatorConfig;
   readonly #lines: LineLogger;
@@ -154,7 +161,7 @@ export class CoordinatorServer implements Coordinator {
         logger,
         open: (channel) => member.open(channel),
         answerFourLetterWord: (word) => {
-          if (word === TIME_WORD) this.timeAnswerCount += 1;
+          if (word === TIME_WORD) this.words.timeAnswerCount += 1;
           return answerFourLetterWord(word, this.#wordContext());
         },
       });
@@ -259,6 +266,7 @@ export class CoordinatorServer implements Coordinator {
       metrics: this.metrics,
       isEnabled: (word) => fourLetterWordsAll || fourLetterWords.has(word),
       nowMs: Date.now,
+      hostAddresses: this.words.hostAddresses,
       problems: () => [
         ...this.#duplicateIds.problems(performance.now()),
         ...memberProblems({

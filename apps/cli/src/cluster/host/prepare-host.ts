@@ -1,6 +1,7 @@
 import { Client } from '@corral/client';
 import { isCurrent } from '@corral/client/internal';
 import {
+  type HostWords,
   MEMBER_CERTIFICATE_NAME,
   refuseDataOfOtherUser,
   type StartCompanion,
@@ -24,7 +25,7 @@ import { directVariables } from '../environment.js';
 import { followOperatorToken } from '../operator-token.js';
 import { PeerPorts } from '../peer-ports.js';
 import { type BackupSchedule, hostSettings, mergeSettings, parseOwnSettings } from './host-settings.js';
-import { certificateNameOf, cloneMessageOf, isAnswering, untilReplaced } from './sole-process.js';
+import { certificateNameOf, networkOf, SoleProcess } from './sole-process.js';
 
 const HEADING = '# Each start writes this file anew. Put your own settings into ../settings.yaml.\n';
 
@@ -57,7 +58,8 @@ export async function prepareHost(path: string): Promise<PreparedHost> {
     addresses.some(({ family }) => family === 6),
   );
   await certifyHost(directory, cluster, self);
-  if (await isAnswering(self, directory.tls())) throw new CommandFailedError(cloneMessageOf(self));
+  const sole = new SoleProcess(self.host, networkOf(directory, self));
+  if ((await sole.countAnswers()) > 0) throw new CommandFailedError(sole.cloneMessage);
   directory.write('generated/ensemble-secret', `${deriveSecret(cluster, 'ensemble')}\n`);
   directory.write('generated/platform.auth', `${identityOf(cluster, 'platform').credentials}\n`);
   directory.write(
@@ -69,8 +71,7 @@ export async function prepareHost(path: string): Promise<PreparedHost> {
     around: (startPlatform) => async (member) => {
       const logger = stdoutLineLogger('info').component('cluster');
       const stop = new AbortController();
-      if (member.timeAnswerCount !== undefined)
-        void exitWhenReplaced(directory, self, member.timeAnswerCount, { logger, signal: stop.signal });
+      if (member.words !== undefined) void exitWhenReplaced(sole, member.words, { logger, signal: stop.signal });
       const keeper = new HostKeeper(directory, self, logger);
       await keeper.start();
       // A host whose platform cannot start must not take another one's place.
@@ -98,15 +99,12 @@ export async function prepareHost(path: string): Promise<PreparedHost> {
 
 /** The process ends at once, because it disturbs the other one for as long as it runs. Its acknowledged writes are on disk. */
 async function exitWhenReplaced(
-  directory: ClusterDirectory,
-  self: ClusterHost,
-  ownAnswerCount: () => number,
+  sole: SoleProcess,
+  words: HostWords,
   { logger, signal }: { readonly logger: Logger; readonly signal: AbortSignal },
 ): Promise<void> {
-  // A directory that cannot be read is no evidence of another process.
-  const ask = async (): Promise<boolean> => isAnswering(self, directory.tls());
-  if (!(await untilReplaced(() => ask().catch(() => false), ownAnswerCount, signal))) return;
-  logger('error', `stopped, because ${cloneMessageOf(self)}`);
+  if (!(await sole.untilReplaced(words, signal))) return;
+  logger('error', `stopped, because ${sole.cloneMessage}`);
   process.exit(1);
 }
 

@@ -91,6 +91,8 @@ export interface FourLetterWordContext {
   /** Whether the configuration allows the word. */
   isEnabled(word: string): boolean;
   nowMs(): number;
+  /** The answer to `ADDRESSES_WORD`. Only the host of a cluster has one. */
+  readonly hostAddresses?: string;
   /** Returns the problems that `srvr` lists at its end, whether or not the member serves. */
   problems?(): readonly MemberProblem[];
 }
@@ -131,6 +133,9 @@ const answersWithoutMember: Readonly<Record<string, (context: FourLetterWordCont
 /** Corral's own word for the wall clock, which `corral doctor` compares. Like `srvr`, it is always allowed. */
 export const TIME_WORD = 'time';
 
+/** Corral's own word for the addresses at which a host of a cluster finds the other hosts. It is always allowed, too. */
+export const ADDRESSES_WORD = 'addr';
+
 /** Every word of ZooKeeper that is known, allowed or not. */
 export const fourLetterWords: readonly string[] = [...Object.keys(answersWithoutMember), ...Object.keys(answers)];
 
@@ -139,6 +144,7 @@ export const fourLetterWords: readonly string[] = [...Object.keys(answersWithout
  */
 export function answerFourLetterWord(word: string, context: FourLetterWordContext): string | undefined {
   if (word === TIME_WORD) return `${context.nowMs()}\n`;
+  if (word === ADDRESSES_WORD) return context.hostAddresses ?? '';
   if (!fourLetterWords.includes(word)) return undefined;
   if (!context.isEnabled(word)) return `${word} is not executed because it is not in the whitelist.\n`;
   const independent = answersWithoutMember[word];

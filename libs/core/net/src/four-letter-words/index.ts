@@ -2,6 +2,7 @@ import { connect, isIP } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 
 export {
+  ADDRESSES_WORD,
   answerFourLetterWord,
   type FourLetterWordContext,
   fourLetterWords,
