@@ -1,7 +1,10 @@
 /** Redis has a replication id and an offset, but no timeline, and a restart loses or rolls back both. The agent keeps what is missing in a file. */
-import type { Holdings, Reload } from '@corral/failover';
+import type { Holdings, Position, Reload } from '@corral/failover';
 import { AgentSetupError, readIfExists, writeDurably } from '@corral/run';
 import { NOWHERE, type RedisInfo } from './info.js';
+
+/** A snapshot is rarely older than this many promotions, and one that is has no position. */
+const STREAMS_MAX = 16;
 
 export interface Lineage {
   /** The process whose memory has all that this server ever acknowledged, and nothing from outside the group. Absent while it catches up. */
@@ -30,6 +33,18 @@ export interface Lineage {
   readonly loggedOffset?: string;
   /** Set while it is the last primary and no replica acknowledges: the end of the last write that a replica may have confirmed. */
   readonly aloneSinceOffset?: string;
+  /** The timelines of the group's replication ids that it has had, oldest first. Its snapshot may be from before a promotion. */
+  readonly streams?: readonly { readonly id: string; readonly timeline: number }[];
+}
+
+/** Returns `lineage` with the streams of `former`, and with its own stream if the server has reached that stream's timeline. */
+export function withStreams(lineage: Lineage, former: Lineage | undefined): Lineage {
+  const { next, runId, streamId: id, timeline } = lineage;
+  const streams = former?.streams ?? [];
+  const hasReached = next === undefined || (next.runId === runId && next.timeline === timeline);
+  // A promotion is recorded before Redis takes its new id, so only the first timeline of an id is right.
+  if (id === undefined || !hasReached || streams.some((stream) => stream.id === id)) return { ...lineage, streams };
+  return { ...lineage, streams: [...streams, { id, timeline }].slice(-STREAMS_MAX) };
 }
 
 /** The lineage after what has happened to the server since it was last seen. */
@@ -128,7 +143,14 @@ export function reloadOf(lineage: Lineage | undefined, info: RedisInfo, loggedOf
   if (offset === undefined && !info.hasKeys) return undefined;
   // A primary whose offset was 0 when it became alone has never had a replica.
   const isAheadOfStandbys = aloneSinceOffset !== undefined && (offset ?? 0n) >= BigInt(aloneSinceOffset);
-  return { source: 'snapshot', position: offset === undefined ? undefined : { timeline, offset }, isAheadOfStandbys };
+  const position = offset === undefined ? earlierPositionOf(lineage, info) : { timeline, offset };
+  return { source: 'snapshot', position, isAheadOfStandbys };
+}
+
+/** The position of a snapshot that was taken before the server's last change of its replication id. */
+function earlierPositionOf({ streams = [] }: Lineage, info: RedisInfo): Position | undefined {
+  const stream = streams.find(({ id }) => id === info.replicationId);
+  return stream && { timeline: stream.timeline, offset: info.offset };
 }
 
 /** A snapshot has the replication id and the offset at which it was taken. A server that starts as a primary keeps them as its former ones. */
@@ -170,7 +192,8 @@ export class LineageFile {
     this.#explained(() => writeDurably(this.#path, JSON.stringify(this.#lineage ?? null)));
   }
 
-  record(lineage: Lineage): void {
+  record(changed: Lineage): void {
+    const lineage = withStreams(changed, this.#lineage);
     const text = JSON.stringify(lineage);
     if (text === JSON.stringify(this.#lineage)) return;
     writeDurably(this.#path, text);

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { parseInfo, type RedisInfo } from './info.js';
-import { type Lineage, observed, reloadOf } from './lineage.js';
+import { following, type Lineage, observed, reloadOf, withStreams } from './lineage.js';
 import { WriteTracker } from './write-tracker.js';
 
 const INFO = 'run_id:run\r\nrole:master\r\nmaster_replid:stream\r\ndb0:keys=1\r\n';
@@ -59,4 +59,26 @@ it("takes the position of a snapshot only from the group's own stream", () => {
   expect(positionOf({ replicationId: 'new', formerId: 'stream', forkOffset: 240n })?.offset).toBe(240n);
   expect(positionOf({ replicationId: 'other' })).toBeUndefined();
   expect(reloadAfter([{ offset: 300n }], { replicationId: 'new', hasKeys: false })).toBeUndefined();
+});
+
+it('places a snapshot from before a switchover on the timeline that it was taken on', () => {
+  const promoted = info({ runId: 'other', replicationId: 'later', forkOffset: 300n, offset: 310n });
+  const follow = (lineage: Lineage): Lineage =>
+    following(lineage, info({}), promoted, { timeline: 3, upstream: 'b 1' });
+  const replica = (offset: bigint): RedisInfo => info({ isPrimary: false, replicationId: 'later', offset });
+  const steps = [
+    follow,
+    (lineage: Lineage) => observed(lineage, replica(290n)),
+    (lineage: Lineage) => observed(lineage, replica(320n)),
+    (lineage: Lineage): Lineage => ({ ...lineage, next: undefined, timeline: 4 }),
+    (lineage: Lineage): Lineage => ({ ...lineage, streamId: 'last' }),
+  ];
+  const last = steps.reduce((lineage, step) => withStreams(step(lineage), lineage), withStreams(PRIMARY, undefined));
+  const positionOf = (replicationId: string, offset: bigint) =>
+    reloadOf(last, info({ runId: 'next', isPrimary: false, replicationId, offset }))?.position;
+  expect([positionOf('stream', 250n), positionOf('later', 320n), positionOf('unknown', 900n)]).toEqual([
+    { timeline: 2, offset: 250n },
+    { timeline: 3, offset: 320n },
+    undefined,
+  ]);
 });
