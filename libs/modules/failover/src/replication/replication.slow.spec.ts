@@ -2,6 +2,7 @@ import { expect, it } from '@jest/globals';
 import { silentLogger } from '@corral/primitives';
 import { FailoverGroup } from '../candidate/failover-group.js';
 import { DataLossError } from '../errors.js';
+import { REPORT_INTERVAL_MS } from './replica-context.js';
 import { FakeNode, GROUP, ReplicaStage, SESSION_TIMEOUT_MS } from './replica-stage.fake.js';
 
 const SYNCHRONOUS = { replication: { synchronousCount: 1 } };
@@ -233,4 +234,18 @@ it('shares a group with a candidate that has no life cycle', async () => {
     await stage.pass(500);
     expect([(await switched).to, stage.primaries]).toEqual([to, to === 'b' ? ['b'] : []]);
   }
+});
+
+it('warns within three session timeouts if a firewall drops the failsafe requests to a standby', async () => {
+  const stage = await ReplicaStage.start({ ...SYNCHRONOUS, isFailsafe: true });
+  const isWarned = async (): Promise<boolean> =>
+    JSON.stringify(await stage.status()).includes('failsafe mode gets no answer from c');
+  stage.node('c').answerMs = 10 * SESSION_TIMEOUT_MS;
+  await stage.pass(SESSION_TIMEOUT_MS);
+  expect(await isWarned()).toBe(false);
+  await stage.pass(2 * SESSION_TIMEOUT_MS + REPORT_INTERVAL_MS);
+  expect(await isWarned()).toBe(true);
+  stage.node('c').answerMs = 10;
+  await stage.pass(SESSION_TIMEOUT_MS + REPORT_INTERVAL_MS);
+  expect(await isWarned()).toBe(false);
 });

@@ -65,8 +65,8 @@ export class Tenure {
   #position: ReportedPosition | undefined;
   #written: ReportedPosition | undefined;
   #condition: Condition | undefined;
-  /** For each member, how many requests for a failsafe promise in a row have failed. */
-  #failedPromises = new Map<string, number>();
+  /** For each member, when the first request for a failsafe promise was sent since its last promise. */
+  #unpromisedSinceMs = new Map<string, number>();
   readonly #plan: PromotionPlan;
   /** Whether this tenure may demote the database. A primary whose adoption has failed is left as it was found. */
   #isInCharge: boolean;
@@ -324,8 +324,9 @@ export class Tenure {
 
   /** A standby that replicates, but whose candidate gives no promises, usually has a closed port or another secret. */
   get #failsafeWarnings(): string[] {
-    return this.#context.view.state.candidates.flatMap(({ id, replication }) => {
-      const isSilent = (this.#failedPromises.get(id) ?? 0) > 2 * PROMISES_PER_TIMEOUT;
+    const { nowMs, sessionTimeoutMs, view } = this.#context;
+    return view.state.candidates.flatMap(({ id, replication }) => {
+      const isSilent = nowMs - (this.#unpromisedSinceMs.get(id) ?? nowMs) > 2 * sessionTimeoutMs;
       if (!isSilent || replication?.role !== 'standby' || replication.failsafeAddress === undefined) return [];
       return `failsafe mode gets no answer from ${id} at ${replication.failsafeAddress}; open that port, and compare the failsafe settings of the agents`;
     });
@@ -367,11 +368,11 @@ export class Tenure {
     const request = { id: settings.id, timeline, durationMs: Math.floor(PROMISE_SHARE * sessionTimeoutMs) };
     const deadline = { timeoutMs: request.durationMs / 2, timers: client.lifetime.timers };
     const peers = possible.members.filter(({ id }) => id !== settings.id);
-    const failed = new Map(peers.map(({ id }) => [id, 1 + (this.#failedPromises.get(id) ?? 0)]));
-    this.#failedPromises = failed;
+    const unpromised = new Map(peers.map(({ id }) => [id, this.#unpromisedSinceMs.get(id) ?? sentMs]));
+    this.#unpromisedSinceMs = unpromised;
     const ask = async ({ failsafeAddress: address, id }: Member, signal: AbortSignal): Promise<boolean> => {
       const isPromised = address !== undefined && (await replication.failsafe?.ask({ id, address }, request, signal));
-      if (isPromised === true) failed.delete(id);
+      if (isPromised === true) unpromised.delete(id);
       return isPromised === true;
     };
     const answers = await withDeadline(deadline, (signal) =>
