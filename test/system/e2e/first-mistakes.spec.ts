@@ -124,6 +124,14 @@ describe('corral', () => {
     expect(said.startsWith(hint)).toBe(true);
   });
 
+  it("the doctor does not judge another platform by this machine's default ports", async () => {
+    const environment = { CORRAL_URL: 'http://127.0.0.1:1' };
+    const doctor = new TestProcess(process.execPath, [CORRAL, 'doctor'], { cwd: directory, environment });
+    expect(await doctor.ended()).toMatchObject({ code: 1 });
+    expect(doctor.stdout).not.toContain('2181');
+    expect(doctor.stdout).toMatch(/Only the services were checked[^]*problem {2}http:\/\/127.0.0.1:1\n/);
+  });
+
   it('CORRAL_URL is called useless neither by the doctor, which reads it, nor by a command with an address', async () => {
     const environment = { CORRAL_URL: 'http://127.0.0.1:1' };
     const saidBy = async (...words: string[]): Promise<string> => (await run(CORRAL, words, environment)).said;

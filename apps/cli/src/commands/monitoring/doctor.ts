@@ -1,8 +1,7 @@
 import { InvalidOptionError } from '@corral/client';
-import { isLoopback } from '@corral/primitives';
 import { type DefineCommand, notes } from '../../command-line/command-table.js';
 import { Exit } from '../../command.js';
-import { type Facts, type Finding, summaryOf } from '../../doctor/facts.js';
+import { type Facts, type Finding, joinFacts, summaryOf } from '../../doctor/facts.js';
 import { judge } from '../../doctor/rules/judge.js';
 import { surveyDefaults, surveyFile, surveyServers } from '../../doctor/survey/survey.js';
 import { showUpgradeSteps } from '../../doctor/upgrade/show-steps.js';
@@ -10,7 +9,7 @@ import { connectOptionsOf, namesServer } from '../../ensemble/connect-options.js
 import { connected, type ConnectionOptions } from '../../ensemble/connection-options.js';
 import { usageErrorOf } from '../../ensemble/errors-in-words.js';
 import { outputOption, show } from '../../output/output-option.js';
-import { localPlatformUrl } from '../../platform/local-platform.js';
+import { isDefaultPlatform, localPlatformUrl } from '../../platform/local-platform.js';
 import { platformUrlsOf } from '../../platform/platform-options.js';
 import { withPlatform } from '../../platform/with-platform.js';
 
@@ -37,24 +36,29 @@ export const doctor: DefineCommand = (command) =>
     )
     .action(async (file, options) => {
       if (options.upgrade === true) return showUpgradeSteps(file, options);
-      if (file === undefined) noteUncheckedMembers(options);
-      const facts = await survey(file, options);
+      const unreached = file === undefined ? unreachedMembers(options) : undefined;
+      const facts = unreached === undefined ? await survey(file, options) : joinFacts(undefined, []);
       const findings = [
-        ...judge(facts, Date.now()),
+        ...(unreached === undefined ? judge(facts, Date.now()) : [unreached]),
         ...(file === undefined ? await fleetProblems(options, facts) : []),
       ];
       await show(options, { findings }, () => textOf(findings));
       if (findings.some(({ severity }) => severity === 'problem')) throw new Exit();
     });
 
-/** A platform's URL does not lead to its members, so a user who has named only a remote platform gets findings about this machine. */
-function noteUncheckedMembers(options: ConnectionOptions): void {
-  const isRemote = (url: string): boolean =>
-    URL.canParse(url) && !isLoopback(new URL(url).hostname.replace(/^\[|\]$/g, ''));
-  if (namesServer(options) || platformUrlsOf(options)?.some(isRemote) !== true) return;
-  console.error(
-    "corral: checking the services of CORRAL_URL, but the servers of this machine; set CORRAL_SERVER to check that platform's members",
-  );
+/**
+ * A platform's URL does not lead to its members. Unless it is the default platform of this machine, the default ports here belong to another
+ * installation or to none, so their state must not decide the result.
+ */
+function unreachedMembers(options: ConnectionOptions): Finding | undefined {
+  const urls = platformUrlsOf(options);
+  if (namesServer(options) || urls === undefined || urls.some(isDefaultPlatform)) return undefined;
+  return {
+    severity: 'warning',
+    where: urls.join(','),
+    why: 'Only the services were checked, because the URL of a platform does not lead to its members.',
+    fix: 'name the members with --server or CORRAL_SERVER',
+  };
 }
 
 async function survey(file: string | undefined, options: ConnectionOptions): Promise<Facts> {
@@ -80,7 +84,7 @@ function textOf(findings: readonly Finding[]): string[] {
 }
 
 /** Returns the problems of the console's overview. Most are warnings, because a service in trouble is no fault of the installation while its callers are served. */
-async function fleetProblems(options: ConnectionOptions, { names, suspects }: Facts): Promise<Finding[]> {
+async function fleetProblems(options: ConnectionOptions, { names, ports, suspects }: Facts): Promise<Finding[]> {
   const urls = platformUrlsOf(options) ?? [(await localPlatformUrl(options)) ?? []].flat();
   if (urls.length === 0) return [];
   const fix = `see ${urls[0]}`;
@@ -101,6 +105,8 @@ async function fleetProblems(options: ConnectionOptions, { names, suspects }: Fa
       }));
   } catch (error) {
     const why = `The state of the services is unknown: ${(error as Error).message}.`;
-    return [{ severity: 'warning', where: urls.join(','), why, fix: 'check the platform and the token' }];
+    // If no member was checked either, nothing at all is known to work.
+    const severity = ports.length === 0 ? 'problem' : 'warning';
+    return [{ severity, where: urls.join(','), why, fix: 'check the platform and the token' }];
   }
 }
