@@ -245,6 +245,14 @@ describe.each(['direct', 'remote'] as const)('a process that subscribes (%s)', (
     ]);
   });
 
+  it('does not hold up a release during a long first start', async () => {
+    const { seen } = await start('a', { startMs: 25_000 });
+    const changes = [{ name: 'main', format: 'yaml', content: 'limit: 2' }];
+    expect((await two.apis[1].send('POST', `${CART}/releases`, { changes })).status).toBe(201);
+    await sleep(30_000);
+    expect([seen, (await listed()).subscribers]).toMatchObject([[1, 2], [{ instanceId: 'a', release: 2 }]]);
+  });
+
   it('tries a rejected release again when it is told to', async () => {
     const { handle, seen, state } = await start('a');
     await publish(100);

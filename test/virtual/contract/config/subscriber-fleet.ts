@@ -40,7 +40,7 @@ export function fleetOf(two: TwoPlatforms) {
   async function start(
     way: 'direct' | 'remote',
     instanceId: string,
-    { application = 'cart', wallClockOffsetMs = 0, rejects = 100, labels = {} } = {},
+    { application = 'cart', wallClockOffsetMs = 0, rejects = 100, labels = {}, startMs = 0 } = {},
   ) {
     const { stage } = two;
     const host = stage.cluster.host({ wallClockOffsetMs });
@@ -57,10 +57,12 @@ export function fleetOf(two: TwoPlatforms) {
       validate: ({ get }) => {
         if (get('limit') === state.rejects) throw new Error('too high');
       },
-      apply: async ({ get }) => void seen.push(get('limit')),
+      apply: async ({ get }) => {
+        if (seen.push(get('limit')) === 1 && startMs > 0) await host.clock.sleep(startMs);
+      },
     });
     const handle = await stage.wait(stage.cluster.hold(subscribing));
-    await stage.wait(handle.started());
+    if (startMs === 0) await stage.wait(handle.started());
     await stage.sleep(500);
     return { client, handle, host, seen, state, crash: () => stage.cluster.crash(host) };
   }

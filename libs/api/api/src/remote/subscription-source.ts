@@ -378,9 +378,11 @@ export class SubscriptionReports {
       ...cutRejection(rejected),
     };
     const said = rejection ? { ...rejection, running: accepted?.revision } : accepted;
-    if (said === undefined) return;
+    // A process that still applies its first release must answer a preflight too, because its silence would refuse a repair.
+    if (said === undefined && this.#preflight === undefined) return;
     const { isHarmed: harmful, ...others } = remarks;
-    this.#part.report({ ...said, harmful, ...others, soaked: this.#timers.soaked, preflight: this.#preflight });
+    const answers = { soaked: this.#timers.soaked, preflight: this.#preflight };
+    this.#part.report({ revision: revisionOf(NO_RELEASE), ...said, harmful, ...others, ...answers });
   }
 
   async #post(body: { readonly revision: string; readonly incarnation: string }, signal: AbortSignal): Promise<void> {
