@@ -112,7 +112,7 @@ it.each(RELEASES)(
 );
 
 it('a good release reaches all instances', async () => {
-  const { lastRollout, lastRelease } = await release('none');
+  const { lastRollout, lastRelease } = await release('harmless');
   expect(lastRollout?.outcome).toBe('completed');
   await untilAllRun(lastRelease);
 }, 400_000);
