@@ -218,7 +218,7 @@ function typedConfigProviders(declared: TypedConfig): { token: InjectionToken; p
       inject: [LiveConfigService],
       useFactory: (config: LiveConfigService) =>
         typedConfigView(declared.type, () => config.typed(declared), {
-          isStarting: () => config.startReads.isStarting,
+          isNoting: () => config.startReads.isStarting,
           note: (field) => {
             const path = declared.path === '' ? field : `${declared.path}.${field}`;
             config.startReads.note(path, (snapshot) => Reflect.get(config.typed(declared, snapshot), field));

@@ -84,8 +84,7 @@ function bindProperties(this: Decorated, service: LiveConfigService): void {
     let readIn: ConfigSnapshot | undefined;
     let value: Value | undefined;
     const get = (): Value | undefined => {
-      if (startReads.isStarting && isReadByFrameworkScan(get)) return startReads.unnoted(read);
-      if (startReads.isNoting(path)) return read();
+      if (startReads.isStarting) return isReadByFrameworkScan(get) ? startReads.unnoted(read) : read();
       // The path is parsed and the value converted once for each release, because a property is read in every request.
       if (readIn !== service.snapshot) [value, readIn] = [read(), service.snapshot];
       return value;

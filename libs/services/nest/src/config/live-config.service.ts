@@ -64,7 +64,7 @@ export class LiveConfigService {
   get<T extends ConfigValue = ConfigValue>(path: string): T | undefined;
   get<T extends ConfigValue = ConfigValue>(path: string, fallback: T): T;
   get<T extends ConfigValue>(path: string, fallback?: T): T | undefined {
-    if (this.startReads.isNoting(path)) this.startReads.note(path, (snapshot) => snapshot.get(path) ?? fallback);
+    if (this.startReads.isStarting) this.startReads.note(path, (snapshot) => snapshot.get(path) ?? fallback);
     this.#noteRead(path);
     return this.#source.current.get<T>(path) ?? fallback;
   }

@@ -1,30 +1,38 @@
 /**
- * A value that a constructor or a hook reads is probably kept, but one that a worker reads in its timer is read anew each time. This file
- * tells the two apart while an application starts. `AsyncLocalStorage` cannot, because it passes its store to timers and callbacks too.
+ * A value that is read during the start is probably kept, but a worker's `setInterval` and the handler of a message are called again, and
+ * read it anew. This file tells whether the running code is one of those two. `AsyncLocalStorage` cannot, because it passes its store to
+ * timers and callbacks too.
  *
- * A promise belongs to the code that creates it, and every other asynchronous resource runs a callback. A loop of promises therefore
- * belongs to the start, until `StartReads` sees it read again.
+ * Nothing is inferred from the shape of other code. A loop of promises, a `setTimeout` and a callback all look like a connection that is
+ * being retried, so they belong to the start.
  */
-import { AsyncResource, createHook, executionAsyncId, executionAsyncResource } from 'node:async_hooks';
+import type { RepeatedCode } from '@corral/sdk/internal';
+import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
 import { isPromise } from 'node:util/types';
-import { wrapHookOnce } from '../lifecycle/wrap-hook.js';
+import { isObservable, Observable } from 'rxjs';
 
-const IS_CALLBACK = Symbol('corral is callback');
+const REPEATED = Symbol('corral repeated code');
+const HANDLER: RepeatedCode = { hasEnded: () => false };
 
 interface Resource {
-  [IS_CALLBACK]?: boolean;
+  [REPEATED]?: RepeatedCode | undefined;
+  /** Node.js has no public way to ask whether a timer repeats, or has been cleared. Without these fields, its reads count as kept. */
+  readonly _repeat?: unknown;
+  readonly _destroyed?: unknown;
 }
 
-/** Whether the running code is a timer or a callback. */
-export function isBackgroundCode(): boolean {
+/** Returns the interval or the handler that the running code belongs to, if any. */
+export function repeatedCode(): RepeatedCode | undefined {
   const resource = executionAsyncResource() as Resource;
-  // A resource without the mark is older than the hook, as the socket of a client may be. The ids 0 and 1 are those of the top level.
-  return resource[IS_CALLBACK] ?? (executionAsyncId() > 1 && !isPromise(resource));
+  if (typeof resource._repeat === 'number') resource[REPEATED] ??= { hasEnded: () => resource._destroyed !== false };
+  return resource[REPEATED];
 }
 
+/** A promise belongs to the code that creates it. A handler keeps its callbacks too, because the interceptors of NestJS call it through one. */
 const inheritance = createHook({
   init(_id, type, _trigger, resource: Resource) {
-    resource[IS_CALLBACK] = type !== 'PROMISE' || isBackgroundCode();
+    const code = repeatedCode();
+    if (type === 'PROMISE' || code === HANDLER) resource[REPEATED] = code;
   },
 });
 
@@ -41,16 +49,12 @@ export function followStart(): () => void {
   };
 }
 
-/** Runs code that keeps no value, whoever has started it. */
-export function inBackground<Result>(run: () => Result): Result {
-  return starts.size === 0 ? run() : new AsyncResource('CorralBackground').runInAsyncScope(run);
-}
-
-/** Lets the `onModuleInit` of every instance belong to the start, even if a callback has called `app.init()`. */
-export function scopeHooks(instances: readonly object[]): void {
-  for (const instance of new Set(instances)) wrapHookOnce(instance, 'onModuleInit', inStart);
-}
-
-async function inStart(run: () => unknown): Promise<unknown> {
-  return await Object.assign(new AsyncResource('CorralStart'), { [IS_CALLBACK]: false }).runInAsyncScope(run);
+/** Runs the handler of a message, which keeps no value. Behind an interceptor, it runs only when its observable gets a subscriber. */
+export function asHandler<Result>(run: () => Result): Result {
+  if (starts.size === 0) return run();
+  const scope = Object.assign(new AsyncResource('CorralHandler'), { [REPEATED]: HANDLER });
+  const scoped = (result: unknown): unknown =>
+    isObservable(result) ? new Observable((reader) => scope.runInAsyncScope(() => result.subscribe(reader))) : result;
+  const result = scope.runInAsyncScope(run);
+  return (isPromise(result) ? result.then(scoped) : scoped(result)) as Result;
 }

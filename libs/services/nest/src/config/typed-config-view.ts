@@ -1,7 +1,7 @@
 import type { Type } from '@nestjs/common';
 
 interface FieldReads {
-  isStarting(): boolean;
+  isNoting(): boolean;
   note(field: string): void;
 }
 
@@ -17,16 +17,13 @@ export function typedConfigView<T extends object>(type: Type<T>, present: () => 
       `${type.name}.${String(property)} comes from the configuration: publish a release to change it`,
     );
   };
-  // Later reads of these properties are noted too, because they may show that a value is live.
-  const readAtStart = new Set<string | symbol>();
   return new Proxy<T>(Object.create(type.prototype as object) as T, {
     get(target, property, proxy: T) {
       // Nest looks for hooks on every provider, and a promise looks for `then`, possibly before there is a configuration.
       if (property === 'then' || property in Object.prototype) return Reflect.get(target, property);
       const instance = present();
-      if (reads?.isStarting() === true) readAtStart.add(property);
-      if (typeof property === 'string' && readAtStart.has(property)) {
-        if (Object.hasOwn(instance, property)) reads?.note(property);
+      if (typeof property === 'string' && reads?.isNoting() === true) {
+        if (Object.hasOwn(instance, property)) reads.note(property);
         else traceGetter(instance, property, proxy);
       }
       return Reflect.get(instance, property, instance);

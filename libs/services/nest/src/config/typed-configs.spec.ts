@@ -77,7 +77,7 @@ describe('a configuration class', () => {
     }
     const fields: string[] = [];
     const view = typedConfigView(Auth, () => new Auth(), {
-      isStarting: () => true,
+      isNoting: () => true,
       note: (field) => fields.push(field),
     });
     expect([view.key, fields]).toEqual(['a!', ['secret']]);

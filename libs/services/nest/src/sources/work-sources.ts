@@ -10,7 +10,7 @@ import { Listeners, messageOf } from '@corral/primitives';
 import { mayConsume } from '@corral/sdk/internal';
 import { Injectable } from '@nestjs/common';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { inBackground } from '../config/start-code.js';
+import { asHandler } from '../config/start-code.js';
 import { log } from '../nest-logging.js';
 import { countWork, type WorkCounters } from './count-work.js';
 import type { AdaptedSource, SourceKind, WorkSource } from './work-source.js';
@@ -76,7 +76,7 @@ export class WorkSources {
    * the gates of rollouts and the traffic view.
    */
   handle<Result>(name: string, handler: () => Result): Result {
-    return this.#counters === undefined ? handler() : countWork(this.#counters, name, handler);
+    return asHandler(() => (this.#counters === undefined ? handler() : countWork(this.#counters, name, handler)));
   }
 
   /** @internal */
@@ -116,8 +116,8 @@ export class WorkSources {
   afterOpen<Action extends (...args: never[]) => unknown>(action: Action): Action {
     return new Proxy(action, {
       apply: (target, self, args): unknown => {
-        const act = (): unknown => Reflect.apply(target, self, args);
-        return this.#isOpen ? act() : this.#opened.then(() => inBackground(act));
+        const act = (): unknown => asHandler((): unknown => Reflect.apply(target, self, args));
+        return this.#isOpen ? act() : this.#opened.then(act);
       },
     });
   }

@@ -64,7 +64,6 @@ export class PendingRestart {
     source.setReservations((taken) => this.#reservationsOf(taken));
     source.onChange((taken) => this.#logWaiting(taken));
     this.#logWaiting(release);
-    if (this.#parts.startReads !== undefined) this.#parts.startReads.onLive = () => source.applyAgain?.();
     return {
       get current() {
         if (source.current !== release) view = viewOf((release = source.current));

@@ -62,9 +62,7 @@ export interface ConfigSource {
 }
 
 /** A subscription that has its first release. */
-export type Subscription = ConfigSource &
-  Pick<ConfigSubscription, 'countRequest' | 'setHealthy' | 'setReservations'> &
-  Partial<Pick<ConfigSubscription, 'applyAgain'>>;
+export type Subscription = ConfigSource & Pick<ConfigSubscription, 'countRequest' | 'setHealthy' | 'setReservations'>;
 
 /** A supervisor needs these methods too, because it restarts the program that uses the values. */
 export type FullSubscription = Subscription & Pick<ConfigSubscription, 'applyAgain' | 'setBlocked' | 'rejectCandidate'>;

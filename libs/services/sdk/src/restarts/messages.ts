@@ -43,8 +43,6 @@ export interface ApplicationStatus {
   readonly service: string | undefined;
   /** What the application has declared since the last status. */
   readonly declaration?: Declaration | undefined;
-  /** Whether a value that waited for a restart has turned out to be live since the last status. */
-  readonly wantsReleaseAgain?: boolean | undefined;
   /** The evaluations of flags since the last status. */
   readonly flags?: ReturnType<FlagMeter> | undefined;
   /** The requests since the last status. */

@@ -78,7 +78,6 @@ export class SupervisorLink implements Subscription {
   #hasStarted = false;
   #declaration: Declaration | undefined;
   #isHealthy = false;
-  #wantsReleaseAgain = false;
 
   readonly #answers: Questions = {
     check: async (sent) => ({ error: await this.#callbacks!.refusal(snapshotOf(sent)) }),
@@ -100,19 +99,8 @@ export class SupervisorLink implements Subscription {
       const isReady = hasStarted && wouldServe;
       const declaration = this.#declaration;
       this.#declaration = undefined;
-      const wantsReleaseAgain = this.#wantsReleaseAgain;
-      this.#wantsReleaseAgain = false;
       const flags = [...this.#flagMeters].flatMap((meter) => meter());
-      return {
-        hasStarted,
-        isReady,
-        isHealthy,
-        service: instance?.service,
-        declaration,
-        wantsReleaseAgain,
-        flags,
-        requests,
-      };
+      return { hasStarted, isReady, isHealthy, service: instance?.service, declaration, flags, requests };
     },
   };
 
@@ -181,10 +169,6 @@ export class SupervisorLink implements Subscription {
 
   setReservations(reservationsOf: (snapshot: ConfigSnapshot) => Reservations): void {
     this.#reservationsOf = reservationsOf;
-  }
-
-  applyAgain(): void {
-    this.#wantsReleaseAgain = true;
   }
 
   async close(): Promise<void> {

@@ -27,7 +27,6 @@ class FakeChild extends EventEmitter {
   readonly signals: string[] = [];
   isBlocked = false;
   exitsAfterMs = 0;
-  needsRestart = true;
   #hasRelease = false;
 
   constructor(
@@ -45,8 +44,7 @@ class FakeChild extends EventEmitter {
   }
 
   send({ corral, id }: Message): void {
-    const verdict =
-      this.#hasRelease && this.needsRestart ? { isRestartPending: true, restartReason: restartReason(['VALUE']) } : {};
+    const verdict = this.#hasRelease ? { isRestartPending: true, restartReason: restartReason(['VALUE']) } : {};
     this.#hasRelease = true;
     setTimeout(() => this.tell({ corral: 'answer', id, body: corral === 'status' ? this.status : verdict }), 1);
   }
@@ -225,19 +223,6 @@ it('restarts a drained replica only when it is enabled', async () => {
   own.status = 'UP';
   await pass(10_000);
   expect(starts()).toEqual(['old', 'new']);
-});
-
-it('offers a release again to an application whose waiting value has turned out to be live', async () => {
-  const status = { ...SERVING, wantsReleaseAgain: false };
-  const { children, own, release, starts, state } = supervise(status);
-  await pass(5000);
-  own.status = 'DRAINING';
-  void release({ PASS: 'new' });
-  await pass(5000);
-  children[0]!.needsRestart = false;
-  status.wantsReleaseAgain = true;
-  await pass(5000);
-  expect([starts(), state.reservations.restartReason]).toEqual([['old'], undefined]);
 });
 
 it('restarts an evacuated replica at once', async () => {

@@ -303,7 +303,6 @@ export class Supervisor {
       this.#subscription?.setBlocked(isBlocked);
       this.#subscription?.setHealthy(isHealthy && !this.#isChanging);
       if (status?.declaration !== undefined) this.#subscription?.declare?.(status.declaration);
-      if (status?.wantsReleaseAgain === true && !this.#isChanging) this.#subscription?.applyAgain();
       if (status?.flags?.length) this.#countFlags(status.flags);
       for (const requests of status?.requests ?? []) this.#subscription?.countRequest(...requests);
       await this.#own.connection.clock.sleep(STATUS_MS);
