@@ -21,6 +21,7 @@ import { DeclaredKeys, unreadInWords } from '../values/keys/declared-keys.js';
 import { byId, describeScope, documentId, type Scope } from '../values/names.js';
 import { isSharedDocument } from '../values/references/marks.js';
 import { type ConfigValue, leavesOf } from '../values/tree.js';
+import { keepSuppliedCopies } from './copied-variables.js';
 import { applyChanges, type Draft, prepareChanges, type PreparedChange, withSchemas } from './draft.js';
 import { resolveFlagSteps } from './flag-edits.js';
 import type { Change, Proposed, Rollback, State } from './inputs.js';
@@ -69,12 +70,13 @@ async function planChange(change: Change, state: State, budget: TimeBudget): Pro
   const { force = false, revert } = change;
   const { edits, warnings: flagWarnings } = await resolveFlagSteps(change.edits ?? [], state, force);
   const { base, inherited, keys, scope } = state;
-  const written = await prepareChanges(change.changes, scope, keys, budget);
+  const prepared = await prepareChanges(change.changes, scope, keys, budget);
   if (comesFromSource(change) && (change.edits ?? []).length > 0)
     throw new InvalidInputError('edits', 'cannot be combined with a file');
-  const source = comesFromSource(change) ? await identifySource(change, written, state) : undefined;
+  const source = comesFromSource(change) ? await identifySource(change, prepared, state) : undefined;
   const before = byId(await state.lookUp.intact(base.documents));
   const supply = source && supplyOf(source, state.supplies);
+  const written = await keepSuppliedCopies(prepared, supply, change, state, budget);
   const supplied = byId(await state.lookUp.intact(supply?.documents ?? []));
   for (const each of force ? [] : written) {
     if (each.entry === undefined || each.given.content === before.get(each.id)?.content) continue;

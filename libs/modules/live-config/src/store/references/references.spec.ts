@@ -145,6 +145,34 @@ it('copies the variables of a .env file while a platform of 0.7.0 serves a subsc
   expect(await stored()).toContain('"B": "{corral:ref:A}"');
 });
 
+it('keeps the copies that a .env file has supplied until it changes their values', async () => {
+  const publish = (content: string, take?: string[]) =>
+    stage.run(
+      store.publish({ scope: 'mail/old', file: '.env', changes: [{ name: 'main', format: 'env', content }], take }),
+    );
+  // This is what 0.7.0 has stored and remembered of the file below.
+  await publish('HOST=a\nPASSWORD=p@ss-81x\nDB=db://app:p@ss-81x@a\nWEB=http://a\nLOG=log://a\n');
+  await set('mail/old', 'WEB', 'http://standby');
+  await set('mail/old', 'HOST', 'b');
+  const file = 'HOST=a\nPASSWORD=p@ss-81x\nDB=db://app:${PASSWORD}@${HOST}\nWEB=http://${HOST}\nLOG=log://${HOST}\n';
+  expect(await publish(file)).toMatchObject({
+    isUnchanged: true,
+    warnings: [expect.stringContaining('--take DB,WEB,LOG')],
+  });
+  await publish(`${file}MORE=1\n`);
+  expect(await valuesOf('mail/old')).toMatchObject({
+    DB: 'db://app:p@ss-81x@a',
+    WEB: 'http://standby',
+    LOG: 'log://a',
+  });
+  await publish(`${file.replace('p@ss-81x', 'second-92y')}MORE=1\n`, ['LOG']);
+  expect(await valuesOf('mail/old')).toMatchObject({
+    DB: 'db://app:second-92y@b',
+    WEB: 'http://standby',
+    LOG: 'log://b',
+  });
+});
+
 it('refuses to turn a copied variable into a reference that an override would change', async () => {
   const publish = (content: string, force = false) =>
     stage.run(store.publish({ scope: 'mail', changes: [{ name: 'main', format: 'env', content }], force }));
