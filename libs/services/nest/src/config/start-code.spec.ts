@@ -89,11 +89,12 @@ type Hook = (read: Read, until: Promise<void>) => unknown;
 /** Resolves after the first tick, with the function that clears the interval. */
 const startInterval = (tick: Read): Promise<() => void> =>
   new Promise((resolve) => {
-    const timer: NodeJS.Timeout = setInterval(async () => {
+    const round = async (): Promise<void> => {
       await Promise.resolve();
       tick();
       resolve(() => clearInterval(timer));
-    }, 1);
+    };
+    const timer = setInterval(() => void round(), 1);
   });
 
 const runningInterval: Hook = (read, until) => startInterval(read).then((clear) => void until.then(clear));
