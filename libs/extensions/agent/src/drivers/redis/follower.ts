@@ -7,7 +7,7 @@ import { checkMayOverwrite, checkRoom, type DriverContext } from '../../driver.j
 import { limitAfterLookup } from '../../tools/after-lookup.js';
 import { waitFor } from '../../tools/processes.js';
 import { NOWHERE, type RedisInfo } from './info.js';
-import { following, mayHaveDiverged } from './lineage.js';
+import { following, hasLoadedPartOf, mayHaveDiverged } from './lineage.js';
 import type { RedisCli } from './redis-cli.js';
 import type { RedisServer } from './server.js';
 import { type StandbyUsers, USER_PREFIX } from './standby-users.js';
@@ -53,7 +53,8 @@ export class Follower {
     // An append-only file has no replication id, but a restart adds no data, so the former id still describes the data.
     const data = this.#restarted?.runId === own.runId ? { ...own, ...this.#restarted } : own;
     this.#restarted = undefined;
-    if (mayHaveDiverged(data, primary)) await this.#setAside(active, signal);
+    if (mayHaveDiverged(data, primary) && !hasLoadedPartOf(server.file.lineage, own, primary))
+      await this.#setAside(active, signal);
     server.file.record(following(server.file.lineage, own, primary, { timeline: active.timeline ?? 0, upstream }));
   }
 

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { NOWHERE, parseInfo, type RedisInfo } from './info.js';
-import { following, holdingsOf, type Lineage, mayHaveDiverged, observed } from './lineage.js';
+import { following, hasLoadedPartOf, holdingsOf, type Lineage, mayHaveDiverged, observed } from './lineage.js';
 
 const INFO =
   'run_id:run\r\nrole:slave\r\nmaster_replid:new\r\nmaster_replid2:old\r\nmaster_repl_offset:0\r\nsecond_repl_offset:101\r\naof_enabled:1\r\ndb0:keys=1\r\n';
@@ -90,4 +90,22 @@ it.each<[string, Lineage, Partial<RedisInfo>, unknown]>([
   expect(holdingsOf(recorded, now)).toEqual(holdings);
   const detached = { ...now, isPrimary: false, isLinkUp: false, upstream: NOWHERE };
   expect(holdingsOf(observed(recorded, detached), detached)).toEqual(holdings);
+});
+
+const LOGGED = { logged: { hasKeys: true } };
+const endedAt = (offset: string, streamId = 'a'): Lineage => ({ ...PRIMARY, ...LOGGED, end: { streamId, offset } });
+
+it.each<[string, Lineage, Partial<RedisInfo>, boolean]>([
+  ['a standby of the same primary', { ...STANDBY, ...LOGGED }, {}, true],
+  ['a standby of an earlier primary', { ...STANDBY, ...LOGGED, streamId: 'a' }, {}, false],
+  ['a standby that has started as a primary', { ...STANDBY, ...LOGGED }, { isPrimary: true }, false],
+  ['a standby whose file was being rewritten', STANDBY, {}, false],
+  ['a primary that has handed all its writes over', endedAt('100'), {}, true],
+  ['a primary that went on after the fork', endedAt('101'), {}, false],
+  ['a primary that was promoted again by hand', endedAt('100', 'before'), {}, false],
+  ['a primary that has crashed', { ...PRIMARY, ...LOGGED }, {}, false],
+])('knows whether the new primary has all of the append-only file of %s', (_name, lineage, start, isPart) => {
+  const own = info({ runId: 'restarted', replicationId: 'random', formerId: '' });
+  const primary = info({ replicationId: 'b', formerId: 'a', offset: 500n });
+  expect(hasLoadedPartOf(observed(lineage, { ...own, ...start }), own, primary)).toBe(isPart);
 });

@@ -31,6 +31,10 @@ export interface Lineage {
   readonly logged?: { readonly hasKeys: boolean };
   /** How far that file is known to reach. It is recorded when a primary ends, and not with every write. */
   readonly loggedOffset?: string;
+  /** Where the last primary stood when it was detached. It takes no write until it gets a new lineage or a new replication id. */
+  readonly end?: { readonly streamId: string; readonly offset: string };
+  /** Set once it has been seen as a primary after a restart. Clients may then have written to it. */
+  readonly wasWritable?: true;
   /** Set while it is the last primary and no replica acknowledges: the end of the last write that a replica may have confirmed. */
   readonly aloneSinceOffset?: string;
   /** The timelines of the group's replication ids that it has had, oldest first. Its snapshot may be from before a promotion. */
@@ -52,6 +56,7 @@ export function observed(lineage: Lineage, info: RedisInfo): Lineage {
   if (info.isLoading) return lineage;
   const { next, runId } = lineage;
   if (runId !== info.runId && next?.runId !== info.runId) {
+    if (info.isPrimary) return { ...lineage, wasWritable: true };
     // It has restarted. A copy from another server replaces its append-only file.
     return info.isLinkUp ? { ...lineage, durable: undefined, streamId: undefined } : lineage;
   }
@@ -166,6 +171,20 @@ export function mayHaveDiverged(own: RedisInfo, primary: RedisInfo): boolean {
   if (!own.hasKeys) return false;
   if (own.replicationId === primary.replicationId) return own.offset > primary.offset;
   return own.replicationId !== primary.formerId || own.offset > primary.forkOffset;
+}
+
+/**
+ * Whether a restarted server has loaded nothing that the primary lacks. An append-only file has no replication id, so the lineage must say
+ * which stream is in the file, and how far that stream can reach.
+ */
+export function hasLoadedPartOf(lineage: Lineage | undefined, own: RedisInfo, primary: RedisInfo): boolean {
+  if (lineage?.logged === undefined || lineage.streamId === undefined || lineage.wasWritable === true) return false;
+  if (lineage.runId === own.runId || !own.isAofOn) return false;
+  const { end, next, streamId } = lineage;
+  // A replica is never ahead of the primary that still writes its stream.
+  if (next !== undefined) return streamId === primary.replicationId;
+  if (end?.streamId !== streamId) return false;
+  return !mayHaveDiverged({ ...own, replicationId: streamId, offset: BigInt(end.offset) }, primary);
 }
 
 /** The `stateFile`. It holds `null` until the server has had a role in a group. */

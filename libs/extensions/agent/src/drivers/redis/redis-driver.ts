@@ -216,7 +216,8 @@ export class RedisDriver implements DriverWith<(typeof CAPABILITIES)[number]> {
     this.#writes.note(info);
     // The host may be about to reboot, after which only the file can tell how far the server had come.
     const loggedOffset = this.#writes.loggedOffset?.toString();
-    if (file.lineage.logged !== undefined) file.record({ ...file.lineage, loggedOffset });
+    const end = { streamId: info.replicationId, offset: String(info.offset) };
+    if (file.lineage.logged !== undefined) file.record({ ...file.lineage, loggedOffset, end });
     const { writtenOffset } = this.#writes;
     return writtenOffset < holdings.offset ? { ...holdings, writtenOffset } : holdings;
   }
