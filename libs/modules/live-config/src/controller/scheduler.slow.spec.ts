@@ -336,6 +336,18 @@ describe('a temporary change', () => {
     await expect(set({ level: 'trace' }, { forMs: MINUTE })).rejects.toThrow('also has pool');
   });
 
+  it('stays once a proposal that asks for its value is approved, which tells its approver so', async () => {
+    await set({ level: 'debug' }, { forMs: 20_000 });
+    await stage.run(store.setPolicy('shop', { requireApproval: true }));
+    await expect(set({ level: 'debug', pool: '6' })).rejects.toThrow('awaits approval');
+    const { id, warnings } = (await stage.run(store.approvals.list('shop')))[0]!;
+    expect(warnings).toEqual([expect.stringContaining('is no longer reverted')]);
+    expect(await list()).toMatchObject([{ status: 'scheduled' }]);
+    await stage.run(store.approvals.approve('shop', id, as('bob')));
+    await stage.pass(30_000);
+    expect([await values(), await problems()]).toMatchObject([{ level: 'debug', pool: 6 }, []]);
+  });
+
   it('needs one approval for its beginning and its end, and its author cannot make it permanent', async () => {
     await stage.run(store.setPolicy('shop', { requireApproval: true }));
     await expect(set({ level: 'debug' }, { forMs: 20_000 })).rejects.toThrow('awaits approval');

@@ -2,6 +2,14 @@ import type { DocumentDiff } from '../values/diff/documents.js';
 import type { KeyEdit } from '../values/keys/types.js';
 import type { Scope, DocumentKeyName } from '../values/names.js';
 
+/** The revert of a temporary change, which must not run because another change asks for the same values without an end. */
+export interface DroppedRevert {
+  readonly id: string;
+  /** A revert that has other keys too fails, as it does if only some of them change. */
+  readonly status: 'failed' | 'replaced';
+  readonly reason: string;
+}
+
 /** How a scheduled change has ended. */
 export interface ScheduleOutcome {
   readonly atMs: number;

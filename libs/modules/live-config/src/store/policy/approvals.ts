@@ -18,6 +18,7 @@ import { readState } from '../planning/stored-scope.js';
 import type { Publisher } from '../publishing/publisher.js';
 import { isRace } from '../publishing/release-writer.js';
 import type { Remover } from '../publishing/remover.js';
+import { dropRevert } from '../schedule/drop-revert.js';
 import { ended, isTimed, type TimedProposal, type TimedProposals } from '../schedule/timed-proposals.js';
 import { identitiesOf } from './identity.js';
 import type { Approval, Decision, Proposal, ProposalStore, ProposedChange } from './proposal-store.js';
@@ -163,7 +164,7 @@ export class Approvals {
       return { ...scheduled.approval, atMs };
     }
     const { author, base: expectedRelease, changes, comment, promotedFrom, scope } = proposal.approval;
-    const { draft, force, ...how } = await proposals.changeOf(proposal.approval, signal);
+    const { draft, droppedReverts = [], force, ...how } = await proposals.changeOf(proposal.approval, signal);
     const approved = (release?: number): Proposal =>
       decided(proposal, 'approved', { ...decision, ...(release && { release }) });
     if (draft === undefined) {
@@ -185,7 +186,11 @@ export class Approvals {
       proposal.keys === undefined
         ? publisher.make({ ...options, touches: changes.map(documentId), expectedRelease })
         : publisher.make({ ...options, touches: [] });
-    return approved((await made).release.release).approval;
+    const { release } = (await made).release;
+    // The release has been made, so a revert that has run meanwhile must not fail the call.
+    const context = { scope, timed: this.#in.timed, atMs: decision.atMs, signal };
+    await Promise.allSettled(droppedReverts.map((each) => dropRevert(each, context)));
+    return approved(release).approval;
   }
 
   /** Rejects a change. The proposer may also withdraw a change this way. @throws NotFoundError | ConflictError | ForbiddenError */

@@ -10,7 +10,7 @@ import { rewriteSecrets, tokensInBackground } from '../../records/offload.js';
 import type { DocumentEntry, ReleaseRecord } from '../../records/record.js';
 import { judgingOf } from '../../records/release-watch.js';
 import { decodeStages } from '../../records/rollout-spec.js';
-import { isWaiting, type Timing } from '../../records/scheduled-change.js';
+import { type DroppedRevert, isWaiting, type Timing } from '../../records/scheduled-change.js';
 import type { DocumentChangeInfo, ReleaseSource } from '../../records/types.js';
 import { BoundedCache } from '../../values/background/bounded-cache.js';
 import type { KeyRing } from '../../values/encryption/key-ring.js';
@@ -82,6 +82,7 @@ export interface Approval {
 export interface ProposedChange extends RolloutChoice {
   /** Absent for a removal. */
   readonly draft?: Draft | undefined;
+  readonly droppedReverts?: readonly DroppedRevert[] | undefined;
   readonly force?: boolean | undefined;
   readonly source?: ReleaseSource | undefined;
 }
@@ -247,7 +248,14 @@ export class ProposalStore {
     signal: AbortSignal | undefined,
   ): Promise<string | undefined> {
     const effectOf = async ({ draft, force, rollout, strategy, ...more }: ProposedChange): Promise<string> =>
-      JSON.stringify([draft && (await meaningOf(draft, scope, this.#keys)), force, rollout, strategy, judgingOf(more)]);
+      JSON.stringify([
+        draft && (await meaningOf(draft, scope, this.#keys)),
+        force,
+        rollout,
+        strategy,
+        judgingOf(more),
+        more.droppedReverts,
+      ]);
     let wanted: string | undefined;
     for (const { approval, identities: proposers, timing } of await this.list(scope.namespace, signal)) {
       const isOpen = approval.status === 'pending' && approval.base === base && timing === undefined;

@@ -18,6 +18,7 @@ import { CONTROLLER } from '../../plan/supplies.js';
 import { describeRecord, type ReleaseRecord } from '../../records/record.js';
 import { judgingOf } from '../../records/release-watch.js';
 import { checkRolloutSpec } from '../../records/rollout-spec.js';
+import type { DroppedRevert } from '../../records/scheduled-change.js';
 import type { ReleaseResult, ReleaseSource, RollbackOptions } from '../../records/types.js';
 import { type Group, groupsOf } from '../../rollout/groups.js';
 import { listed } from '../../rollout/rollout-evidence.js';
@@ -78,6 +79,12 @@ export interface PlannedRelease extends Pick<CheckedRelease, 'base' | 'draft' | 
   readonly warnings: readonly string[];
 }
 
+/** What a proposal does to the scheduled changes if it is approved. */
+export interface Displaced {
+  readonly warnings: readonly string[];
+  readonly reverts: readonly DroppedRevert[];
+}
+
 /** A release that somebody asks for. */
 export interface Intent extends RollbackOptions {
   readonly scope: Scope;
@@ -97,6 +104,8 @@ export interface Intent extends RollbackOptions {
   readonly promotedFrom?: string | undefined;
   /** Exempts the release from the policy of the namespace. */
   readonly isEmergency?: boolean;
+  /** Is called if the change becomes a proposal. */
+  readonly displaces?: (planned: PlannedRelease) => Promise<Displaced>;
   /** The identity that has approved the release, and the writes that record the approval. */
   readonly approval?: { readonly by: string; readonly writes: (release: number) => readonly MultiOperation[] };
   /** Set for a change with a time, whose approval has been checked. `writes` record in its proposals that the release was made. */
@@ -302,7 +311,8 @@ export class Publisher {
     const { findings: _findings, ...draft } = planned.draft;
     const { author, changes, comment, createdAtMs } = record;
     const schemas = changedSchemas(planned);
-    const warnings = planned.warnings.slice(0, PROPOSAL_WARNINGS_MAX);
+    const displaced = await options.displaces?.(planned);
+    const warnings = [...(displaced?.warnings ?? []), ...planned.warnings].slice(0, PROPOSAL_WARNINGS_MAX);
     const summary = {
       scope: options.scope,
       kind: 'release',
@@ -316,7 +326,8 @@ export class Publisher {
       ...(warnings.length > 0 && { warnings }),
     } as const;
     const { force, rollout, source, strategy } = options;
-    const change = { draft, force, rollout, source, strategy, ...judgingOf(options) };
+    const droppedReverts = displaced?.reverts.length ? displaced.reverts : undefined;
+    const change = { draft, droppedReverts, force, rollout, source, strategy, ...judgingOf(options) };
     // A folder, a rollback and a schema stand for a whole state, which must not be merged with another.
     const isMergeable = (source ?? draft.rollbackOf) === undefined && schemas.length === 0;
     try {

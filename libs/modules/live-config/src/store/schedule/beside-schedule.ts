@@ -2,20 +2,21 @@
  * An ordinary change never waits for a scheduled one, because it may be the fix of an incident. Its author learns what it displaces.
  *
  * The scheduler finds out from the history that a key has got another value. A change that states a temporary value again, as the commit
- * that makes it permanent does, leaves no trace there, so it ends the revert itself.
+ * that makes it permanent does, leaves no trace there, so it ends the revert itself, or its approval does.
  */
 import type { Draft } from '../../plan/draft.js';
-import { isWaiting, utcText } from '../../records/scheduled-change.js';
+import { type DroppedRevert, utcText } from '../../records/scheduled-change.js';
 import type { ReleaseRequest, ReleaseResult } from '../../records/types.js';
-import { ConflictError, LiveConfigError } from '../../values/errors.js';
+import { LiveConfigError } from '../../values/errors.js';
 import type { DocumentKeyName } from '../../values/names.js';
 import { identitiesOf } from '../policy/identity.js';
-import type { Intent, PlannedRelease, Publisher } from '../publishing/publisher.js';
+import type { Displaced, Intent, PlannedRelease, Publisher } from '../publishing/publisher.js';
 import type { StoreParts } from '../store-parts.js';
+import { dropRevert } from './drop-revert.js';
 import { readChangedSettings } from './flag-settings.js';
 import { checkMayCancel } from './schedule.js';
 import { changedKeysOf, holderOf, isAmong, nameOf, readChangeOf, statedBy } from './timed-keys.js';
-import { ended, type TimedProposal } from './timed-proposals.js';
+import type { TimedProposal } from './timed-proposals.js';
 
 type Request = Pick<ReleaseRequest, 'edits'>;
 
@@ -26,23 +27,18 @@ interface Effect {
   readonly repeated: readonly DocumentKeyName[];
 }
 
-/** The end of a revert is tried this often, because the scheduler updates it after each release of its scope. */
-const ATTEMPTS_MAX = 5;
-
 export async function planBesideSchedule(
   request: Request,
   intent: Intent,
   publisher: Publisher,
   parts: StoreParts,
 ): Promise<PlannedRelease> {
-  const { scope, signal } = intent;
   const [planned, waiting] = await Promise.all([publisher.plan(intent), readWaiting(intent, parts)]);
   if (waiting.length === 0) return planned;
-  const context = { ...parts, scope, signal };
-  const settings = await readChangedSettings(planned.base, planned.draft, context);
-  const effect = effectOf(request, planned.draft, [...(await changedKeysOf(planned, context)), ...settings]);
+  const effect = await readPlannedEffect(request, planned, intent, parts);
+  const isProposal = planned.policy.requireApproval === true && planned.record.changes.length > 0;
   const warnings = await warnAbout(waiting, effect, async (revert) =>
-    checkMayCancel(revert, await identitiesOf(parts.client, intent), parts, signal),
+    checkMayCancel(revert, isProposal ? [] : await identitiesOf(parts.client, intent), parts, intent.signal),
   );
   return { ...planned, warnings: [...planned.warnings, ...warnings] };
 }
@@ -55,13 +51,28 @@ export async function publishBesideSchedule(
 ): Promise<ReleaseResult> {
   let draft: Draft | undefined;
   const build: Intent['build'] = async (base) => (draft = await intent.build(base));
-  const [result, waiting] = await Promise.all([publisher.make({ ...intent, build }), readWaiting(intent, parts)]);
+  const displaces: Intent['displaces'] = (planned) => findDisplaced(request, planned, intent, parts);
+  const [result, waiting] = await Promise.all([
+    publisher.make({ ...intent, build, displaces }),
+    readWaiting(intent, parts),
+  ]);
   if (waiting.length === 0) return result;
   // The release has been made, so a read that fails must not fail the call.
   const effect = effectOf(request, draft, await readChangedKeys(result, intent, parts).catch(() => []));
   const own = await warnAbout(waiting, effect, (revert) => endRevert(revert, effect, intent, parts));
   const warnings = [...(result.warnings ?? []), ...own];
   return warnings.length === 0 ? result : { ...result, warnings };
+}
+
+async function readPlannedEffect(
+  request: Request,
+  planned: PlannedRelease,
+  { scope, signal }: Intent,
+  parts: StoreParts,
+): Promise<Effect> {
+  const context = { ...parts, scope, signal };
+  const settings = await readChangedSettings(planned.base, planned.draft, context);
+  return effectOf(request, planned.draft, [...(await changedKeysOf(planned, context)), ...settings]);
 }
 
 function effectOf({ edits }: Request, draft: Draft | undefined, changed: readonly DocumentKeyName[]): Effect {
@@ -90,21 +101,37 @@ function findRepeatedKeys({ timing: { keys, reverts } }: TimedProposal, { repeat
   return keys.filter((key) => isAmong(holderOf(key), holders));
 }
 
-/** A revert that has other keys too fails, as it does if only some of them change. @throws ForbiddenError | ConflictError */
-async function endRevert(revert: TimedProposal, effect: Effect, intent: Intent, parts: StoreParts): Promise<void> {
-  const { client, clock, timed } = parts;
-  const { author = parts.author, scope, signal } = intent;
+function describeDrop(revert: TimedProposal, effect: Effect, author: string): DroppedRevert {
   const repeated = findRepeatedKeys(revert, effect);
   const isComplete = revert.timing.keys.every((key) => repeated.includes(key) || isAmong(key, effect.changed));
   const reason = `${author} has set ${nameOf(repeated[0]!)} without an end`;
-  const identities = await identitiesOf(client, intent);
-  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
-    const before = await timed.get(scope, revert.approval.id, signal);
-    await checkMayCancel(before, identities, parts, signal);
-    const after = ended(before, isComplete ? 'replaced' : 'failed', { atMs: clock.wallClockMs(), reason });
-    if (!isWaiting(before.timing) || (await timed.update(before, after, signal))) return;
-  }
-  throw new ConflictError(revert.timing.checkedRelease);
+  return { id: revert.approval.id, status: isComplete ? 'replaced' : 'failed', reason };
+}
+
+/** @throws ForbiddenError | ConflictError */
+async function endRevert(revert: TimedProposal, effect: Effect, intent: Intent, parts: StoreParts): Promise<void> {
+  const { client, clock, timed } = parts;
+  const { author = parts.author, scope, signal } = intent;
+  await checkMayCancel(revert, await identitiesOf(client, intent), parts, signal);
+  await dropRevert(describeDrop(revert, effect, author), { scope, timed, atMs: clock.wallClockMs(), signal });
+}
+
+/** The approver reads the warnings and is a second identity, so even the author of a temporary change may propose to keep it. */
+async function findDisplaced(
+  request: Request,
+  planned: PlannedRelease,
+  intent: Intent,
+  parts: StoreParts,
+): Promise<Displaced> {
+  const waiting = await readWaiting(intent, parts);
+  if (waiting.length === 0) return { warnings: [], reverts: [] };
+  const effect = await readPlannedEffect(request, planned, intent, parts);
+  const reverts: DroppedRevert[] = [];
+  const warnings = await warnAbout(waiting, effect, async (revert) => {
+    await checkMayCancel(revert, [], parts, intent.signal);
+    reverts.push(describeDrop(revert, effect, planned.record.author));
+  });
+  return { warnings, reverts };
 }
 
 /** `keep` is called for each revert whose values are asked for again, and throws if they cannot stay. */
