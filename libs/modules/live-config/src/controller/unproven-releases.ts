@@ -10,7 +10,7 @@ import { sha256 } from '../records/content.js';
 import type { ReleaseRecord, ReleaseRef } from '../records/record.js';
 import { baselineOf, releasesInWords, type ReleaseWatch, unprovenOf } from '../records/release-watch.js';
 import type { Fleet } from '../rollout/groups.js';
-import type { ChangedKey, WatchedRelease } from '../rollout/watch/changes.js';
+import { type ChangedKey, placeOf, type WatchedRelease } from '../rollout/watch/changes.js';
 import type { Undo } from '../rollout/watch/investigation.js';
 import { planContextOf, readState } from '../store/planning/stored-scope.js';
 import type { Commit } from '../store/publishing/commit.js';
@@ -23,7 +23,7 @@ import { isEncrypted } from '../values/encryption/encrypted-value.js';
 import type { KeyRing } from '../values/encryption/key-ring.js';
 import { looksSecret } from '../values/encryption/secret-names.js';
 import { ConflictError, LiveConfigError } from '../values/errors.js';
-import { describeScope, documentId, type Scope } from '../values/names.js';
+import { describeScope, documentId, type DocumentKeyName, type Scope } from '../values/names.js';
 import { leavesOf } from '../values/tree.js';
 import type { ScopeReader } from '../znodes/scope-reader.js';
 
@@ -89,9 +89,18 @@ export class UnprovenReleases {
     const changing = [...entries.values()].filter(({ profiles }) => profiles.length > 0).reverse();
     return (this.#releases = changing.map((entry) => ({
       ...entry,
+      keys: entry.keys.filter((key) => !this.#isNarrowedLater(entry.release, key)),
       isUnread: isUnread(entry),
       isFinal: entry.narrowsFlags || isFinal(entry),
     })));
+  }
+
+  /** A person may switch off the feature of a release that has other keys too. That flag stays as it is, and those keys stay under watch. */
+  #isNarrowedLater(release: number, key: DocumentKeyName): boolean {
+    const place = placeOf(key);
+    return [...this.#entries.values()].some(
+      (later) => later.narrowsFlags && later.release > release && later.keys.some((each) => placeOf(each) === place),
+    );
   }
 
   async #readEntry(release: number, signal: AbortSignal): Promise<Entry | undefined> {
@@ -166,7 +175,7 @@ export class UnprovenReleases {
     const { scope } = this;
     const make = async (base: ReleaseRecord): Promise<Draft> => {
       const state = await readState(base, { scope, keys, reader, signal }, { isFile: false });
-      const changes = await resolveRevert(releases, state);
+      const changes = await resolveRevert(releases, state, (release, key) => this.#isNarrowedLater(release, key));
       return (await plan({ changes, force: true }, state, budgetOf(scope))).draft;
     };
     // An application may have begun to refer to a key that these releases have added, and could not run without it.

@@ -6,6 +6,7 @@ import { client, stage } from '../store-stage.fake.js';
 import type { ConfigStore } from '../store/config-store.js';
 import type { ConfigSubscription } from '../subscription/config-subscription.js';
 import { KeyRing } from '../values/encryption/key-ring.js';
+import type { KeyEdit } from '../values/keys/types.js';
 import type { Scope } from '../values/names.js';
 import { RolloutController } from './controller.js';
 
@@ -127,6 +128,17 @@ it.each([{}, { watchMs: 600_000 }])(
     expect((await status()).watch?.isStanding).toBe('watchMs' in more || undefined);
   },
 );
+
+it('undoes the bad key of a release whose feature somebody has switched off, and keeps that switch', async () => {
+  const publish = (...edits: KeyEdit[]) => stage.runFor(500, store.publish({ scope: SCOPE, changes: [], edits }));
+  const name = 'flags.search';
+  await publish({ name: 'table', text: 'stok' }, { name, flag: { isNew: true, isOn: true, share: 50 } });
+  await publish({ name, flag: { isOn: false } });
+  const switchedOff = valuesOf(name);
+  await serve(150);
+  expect(valuesOf('table')).not.toContain('stok');
+  expect(valuesOf(name)).toEqual(switchedOff);
+});
 
 it('gives the replica of an experiment a later change of a profile that it sees without naming it', async () => {
   await set('table', 'stok');

@@ -48,10 +48,14 @@ export async function readChange(record: ReleaseRecord, context: SecretsContext)
   return versions && keysOfChange(keysIn(versions.before), keysIn(versions.after));
 }
 
+/** Says whether a revert leaves out one key of one of its releases. */
+export type KeyFilter = (release: number, key: DocumentKeyName) => boolean;
+
 /** Reads several releases as one change. Each key has its value from before the first release that touches it, and from after the last. */
 async function readAsOneChange(
   releases: readonly number[],
   state: State,
+  isLeftOut: KeyFilter,
 ): Promise<{ readonly before: Sides; readonly after: Sides; readonly change: KeyChange[] }> {
   const { scope } = state;
   const before = new Map<string, Side>();
@@ -68,6 +72,7 @@ async function readAsOneChange(
     for (const [id, side] of versions.before) if (!before.has(id)) before.set(id, side);
     for (const [id, side] of versions.after) after.set(id, side);
     for (const key of keysOfChange(keysIn(versions.before), keysIn(versions.after))) {
+      if (isLeftOut(release, key)) continue;
       const place = `${key.document} ${key.name}`;
       byKey.set(place, { ...key, before: (byKey.get(place) ?? key).before });
     }
@@ -76,10 +81,14 @@ async function readAsOneChange(
 }
 
 /** Returns the changes of documents that undo the keys of some releases, which are oldest first. @throws NotFoundError | InvalidInputError */
-export async function resolveRevert(releases: number | readonly number[], state: State): Promise<DocumentChange[]> {
+export async function resolveRevert(
+  releases: number | readonly number[],
+  state: State,
+  isLeftOut: KeyFilter = () => false,
+): Promise<DocumentChange[]> {
   const all = [releases].flat();
   const release = all.at(-1)!;
-  const { after, before, change } = await readAsOneChange(all, state);
+  const { after, before, change } = await readAsOneChange(all, state, isLeftOut);
   const present = await readSides(state.base, [...before.keys()], state);
   const { conflicts, documents } = revertKeys(change, keysIn(present));
   const mixed = [...documents].filter(([, keys]) => keys.has(WHOLE_DOCUMENT) && keys.size > 1);
