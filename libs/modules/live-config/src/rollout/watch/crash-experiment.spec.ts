@@ -75,20 +75,34 @@ describe.each(['the same name', 'a new name'])('if a process restarts under %s, 
     expect(ended.restores).toBe(1);
   });
 
-  it('rolls back a secret with which every new process ends at once', () => {
+  /** Rotates a secret. A supervisor then starts one more replica until it runs, and restarts it at `restartAtS`. */
+  function startAfterRotation(
+    fails: (replica: SimulatedReplica, fleet: SimulatedFleet) => boolean,
+    restartAtS: number,
+  ) {
     const fleet = new SimulatedFleet(3);
     let last: SimulatedReplica | undefined;
-    const ended = fleet.run(
+    return fleet.run(
       () => undefined,
       () => {
         if (fleet.second === -1) fleet.release({ wasSecret: true });
-        const isRunning = last !== undefined && last.diedAtS === undefined;
+        const isRunning = last !== undefined && last.diedAtS === undefined && fleet.second !== restartAtS;
         if (fleet.second < 30 || fleet.second % 10 !== 0 || isRunning) return;
+        fleet.replicas = fleet.replicas.filter((each) => each !== last || each.diedAtS !== undefined);
         last = fleet.start(naming === 'a new name' ? `web-${fleet.second}` : 'web-3');
-        if (fleet.has(last, 2)) last.diedAtS = fleet.second;
+        if (fails(last, fleet)) last.diedAtS = fleet.second;
       },
     );
-    expect(ended.undoes).toEqual([2]);
+  }
+
+  it('rolls back a secret with which every new process ends at once, when that happens a second time', () => {
+    expect(startAfterRotation((replica, fleet) => fleet.has(replica, 2), 250).undoes).toEqual([2]);
+  });
+
+  it('keeps a new secret if an outage that fails every start ends just as a process gets the old one', () => {
+    let hasOutageEnded = false;
+    const ended = startAfterRotation((replica, fleet) => !(hasOutageEnded ||= !fleet.has(replica, 2)), 250);
+    expect([ended.result, ended.undoes]).toEqual([expect.stringContaining('the new secret stays'), undefined]);
   });
 
   it('lets only one replica crash again to confirm that the release is the cause', () => {

@@ -1,6 +1,7 @@
 /**
  * Tests crashes. These leave no rest to compare with, so every process that starts goes without the changes. If one survives, it returns to
  * the release, and going back has helped if it crashes again. After a leak or a bad start, which would not show again, survival is enough.
+ * An old secret may have leaked, though, so it comes back only if the starts fail a second time, and a process survives with it again.
  */
 import type { Reading } from '../requests/readings.js';
 import type { RouteHistograms } from '../routes/histogram.js';
@@ -17,6 +18,7 @@ import {
   RECOVERED_MS,
   type Result,
   type Sides,
+  STARTED_ONCE,
   type Testers,
   unclear,
 } from './experiment.js';
@@ -37,6 +39,7 @@ export interface CrashSetup extends CrashTesters {
   readonly survivalMs: number;
   /** The processes whose crash shows nothing, because they have started with the changes, and that is when those do harm. */
   readonly doomed: ReadonlySet<string>;
+  readonly replacesSecret: boolean;
   /** What the first of `replicas` has counted with the changes. */
   readonly seen: RouteHistograms;
 }
@@ -82,7 +85,7 @@ export class CrashExperiment implements Experiment {
   }
 
   #judgeSurvival({ back, ms, rest }: Sides): Result | undefined {
-    const { isForOneReplica, seen, survivalMs, suspicion } = this.setup;
+    const { isForOneReplica, replacesSecret, seen, survivalMs, suspicion } = this.setup;
     const witnesses = back.filter(({ name }) => suspicion.bystanders?.has(name) !== true);
     this.#hasGoneBack ||= back.length > 0;
     if (isForOneReplica && !this.#hasGoneBack) this.#nameSuccessor(rest);
@@ -94,6 +97,7 @@ export class CrashExperiment implements Experiment {
     if (survivor === undefined) return isOverdue ? unclear(this.#history) : undefined;
     // A doubt about the earlier values is decided before all replicas get them.
     if (harm !== undefined && !isOverdue) return undefined;
+    if (replacesSecret && suspicion.bystanders !== undefined && suspicion.hasRecurred !== true) return STARTED_ONCE;
     if (!suspicion.isRepeatable) return HELPED;
     this.#returned = survivor;
     this.#phaseMs = 0;

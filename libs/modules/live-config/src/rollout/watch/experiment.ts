@@ -28,6 +28,10 @@ export interface Result {
 export const HELPED: Result = { outcome: 'helped', text: 'helped' };
 export const NO_HELP: Result = { outcome: 'no help', text: 'did not help' };
 export const ENDED: Result = { outcome: 'ended', text: 'did not help, because the fault ended by itself' };
+export const STARTED_ONCE: Result = {
+  outcome: 'ended',
+  text: 'let a process start, but an outage may have ended just then, so the new secret stays unless starts fail again',
+};
 export const UNTRIED: Result = { outcome: 'unclear', text: 'could not be tried' };
 export const harmed = ({ text }: Finding): Result => ({ outcome: 'harmed', text: `made it worse (${text})` });
 export const unclear = ({ whole }: RouteHistory): Result =>

@@ -100,7 +100,9 @@ export class Inquiry {
     const crashes = this.observer
       .findCrashes(round, Math.max(this.#calmAtMs ?? -Infinity, this.#forgottenAtMs))
       // A replica that returned has been spared once, so another return would prove nothing either.
-      .map((each) => (this.#calmAtMs === undefined ? each : { ...each, isRepeatable: false }));
+      .map((each) =>
+        this.#calmAtMs === undefined ? each : { ...each, isRepeatable: false, hasRecurred: true as const },
+      );
     return [...crashes, ...this.observer.findWorseRoutes(round)];
   }
 

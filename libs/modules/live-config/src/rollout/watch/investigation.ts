@@ -5,7 +5,7 @@ import type { RouteHistograms } from '../routes/histogram.js';
 import { type Change, changesOf, releasesOf, releaseWithout } from './changes.js';
 import { CrashExperiment, type CrashTesters } from './crash-experiment.js';
 import { keyOf } from './crashes.js';
-import { ENDED, type Experiment, type Result, type Testers, UNTRIED } from './experiment.js';
+import { type Experiment, type Result, type Testers, UNTRIED } from './experiment.js';
 import type { Observer, Round, TestSide } from './observer.js';
 import { RouteExperiment } from './route-experiment.js';
 import { findRoutine, findTestable, findUncrashed, findWithheld } from './routine.js';
@@ -186,7 +186,7 @@ export class Investigation {
     const guilty = next.value;
     if (guilty !== undefined) return { guilty, result: `${undoInWords(undoOf(guilty, round))} helped` };
     const doubt = this.#first.hasHelped ? ', but no test has shown which of the changes is the cause' : '';
-    return { result: this.#first.text + doubt, hasEndedByItself: result === ENDED };
+    return { result: this.#first.text + doubt, hasEndedByItself: result.outcome === 'ended' };
   }
 
   #begin(test: Test, round: Round): void {
@@ -207,6 +207,7 @@ export class Investigation {
       survivalMs,
       seen,
       doomed,
+      replacesSecret: this.#replacesSecret(round),
       ...this.#chooseTesters(suspicion, replicas, round),
     });
     if (findUncrashed(suspicion, round.releases ?? []).length > 0) this.#experiment.noteNewValues();
@@ -219,7 +220,7 @@ export class Investigation {
   }
 
   #chooseTesters({ bystanders, crashed }: CrashSuspicion, replicas: readonly string[], round: Round): CrashTesters {
-    // A process that cannot start has no name to choose, and if one survives without the secret, all get the old one anyway.
+    // A process that cannot start has no name to choose.
     const hasFailedStarts = bystanders !== undefined;
     if (hasFailedStarts || !this.#replacesSecret(round)) {
       const staying = this.#uncrashed.length <= STAYING_MAX ? this.#uncrashed : undefined;

@@ -25,6 +25,8 @@ export interface CrashSuspicion {
   readonly bystanders: ReadonlySet<string> | undefined;
   /** Whether a running process would soon crash again with the change, if that is the cause. A leak or a bad start would not show. */
   readonly isRepeatable: boolean;
+  /** Whether an earlier experiment has taken the same crashes for ended, and they have come back. */
+  readonly hasRecurred?: true;
   /** Whether one of the replicas was registered, so that callers miss it. */
   readonly hadCallers: boolean;
 }
