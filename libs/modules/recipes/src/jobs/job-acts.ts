@@ -35,13 +35,15 @@ export function requestRun({ isLocked, record }: JobSituation, { author, nowMs }
   return withRun(record, run);
 }
 
-/** A run in progress goes on. A second pause replaces the first. */
+/** A run in progress goes on. A second pause replaces the first, but does not shorten that of another author, whose reason may still hold. */
 export function pauseJob({ record }: JobSituation, { author, nowMs }: JobAct, forMs?: number): JobRecord {
   if (declaredScheduleOf(record).kind === 'none')
     throw new JobActRefusedError(
       `the job ${record.name} has no schedule, so a pause would drop the calls of its users`,
     );
-  return { ...record, pause: { author, sinceMs: nowMs, untilMs: forMs === undefined ? undefined : nowMs + forMs } };
+  const untilMs = forMs === undefined ? undefined : nowMs + forMs;
+  if (untilMs !== undefined && isPaused(record, untilMs) && record.pause!.author !== author) return record;
+  return { ...record, pause: { author, sinceMs: nowMs, untilMs } };
 }
 
 export function resumeJob({ record }: JobSituation, { nowMs }: JobAct): JobRecord {

@@ -280,3 +280,13 @@ it.each<[unknown, string]>([
   [new Error('refused', { cause: { code: 7 } }), 'refused: { code: 7 }'],
   [null, 'null'],
 ])('keeps the whole error of a run: %#', (thrown, error) => expect(runErrorOf(thrown).error).toBe(error));
+
+it('keeps a pause when somebody else asks for a shorter one', async () => {
+  const hourly = service(everyHours(1));
+  hourly.start();
+  await pass(MINUTE_MS);
+  hourly.pause();
+  hourly.world.change(pauseJob(hourly.world, { author: 'bob', nowMs: Date.now() }, MINUTE_MS));
+  await pass(2 * HOUR_MS);
+  expect(hourly.done).toEqual([]);
+});
