@@ -20,7 +20,7 @@ import {
 } from './document-options.js';
 import { type ChangeFlags, dryRunOption, releaseChange } from './release-change.js';
 import { timed } from './schedule.js';
-import { targetFlagOf, withWritableStore } from './with-store.js';
+import { targetFlagOf, withStore, withWritableStore } from './with-store.js';
 
 interface RollbackFlags extends ChangeFlags {
   readonly withSchemas?: boolean | undefined;
@@ -67,7 +67,21 @@ export function defineRevert(parent: Command): void {
     .addOption(emergencyOption())
     .addOption(keyFileOption())
     .addHelpText('after', notes({ examples: ['corral config revert shop/web 2'] }))
-    .action((scope, release, options) => releaseChange(scope, options, { revert: release }));
+    .action(async (scope, release, options) => {
+      // A dry run and a scheduled change print their values themselves.
+      if (options.dryRun !== true && options.at === undefined) await showRevert(scope, release, options);
+      await releaseChange(scope, options, { revert: release });
+    });
+}
+
+/** The revert does not depend on its plan, and reports its own errors. */
+async function showRevert(scope: string, revert: number, flags: ChangeFlags): Promise<void> {
+  const { emergency } = flags;
+  const planning = withStore(flags, (store) =>
+    store.planRelease({ ...checkScope(scope), changes: [], revert, emergency }),
+  );
+  const plan = await planning.catch(() => undefined);
+  if (plan !== undefined) showPlan(`reverting release ${revert}`, { ...plan, warnings: [] });
 }
 
 async function rollBack(
@@ -91,7 +105,7 @@ async function rollBack(
     ]);
     return awaitInForce(store, name, plan.base, flags);
   }
-  if (plan !== undefined) showPlan(release, plan);
+  if (plan !== undefined) showPlan(`going back to release ${release}`, plan);
   if (release === 0 && emergency === undefined) await warnOfEmptying(store, name, flags);
   const expectedRelease = given === undefined ? plan?.base : undefined;
   const made = await (emergency === undefined
@@ -118,8 +132,8 @@ async function planRollback(
 }
 
 /** The plan goes to standard error, because scripts read the release from standard output. */
-function showPlan(release: number, { documents, warnings }: ReleasePlan): void {
-  console.error(`corral: going back to release ${release}`);
+function showPlan(heading: string, { documents, warnings }: ReleasePlan): void {
+  console.error(`corral: ${heading}`);
   for (const line of documents.length === 0 ? ['no value changes'] : diffLines(documents))
     console.error(`  ${printable(line)}`);
   printWarnings(warnings);
