@@ -2,6 +2,6 @@
 export type { Subject } from '@corral/api/internal';
 export * from '@corral/live-config/flag-settings';
 export { looksSecret } from '@corral/live-config/secret-names';
-export { hasRole } from './access/access.js';
+export { hasRole, sectionsOf } from './access/access.js';
 export { type InstanceState, stateOf } from './instance-state.js';
 export { portableKeyOf } from './portable-key.js';

@@ -1,4 +1,4 @@
-import { hasRole, type Subject as PlatformSubject } from '@corral/serving/rules';
+import { hasRole, sectionsOf, type Subject as PlatformSubject } from '@corral/serving/rules';
 import { createContext, useContext } from 'react';
 import type { Grant, Me, Role } from '../api/types.js';
 
@@ -17,6 +17,11 @@ export const useIdentity = (): Me => useContext(IdentityContext);
 export function useMay(): (role: Role, subject?: Subject) => boolean {
   const me = useIdentity();
   return (role, subject = {}) => hasRole(me, role, platformSubjectOf(subject));
+}
+
+/** Whether the user may edit every key of the subject, and not only those of some sections. */
+export function useEditsAllOf(subject: Subject): boolean {
+  return sectionsOf(useIdentity(), platformSubjectOf(subject)) === undefined;
 }
 
 /** What a user needs a role on: anything of some kinds, a whole namespace, or everything as an admin. */

@@ -1,6 +1,6 @@
 import { Button, Group, Text, TextInput } from '@mantine/core';
 import { useState } from 'react';
-import { useIdentity, useMay } from '../../../common/access/identity.js';
+import { useEditsAllOf, useIdentity } from '../../../common/access/identity.js';
 import { call } from '../../../common/api/call.js';
 import type { ScopeStatus } from '../../../common/api/types.js';
 import { useAction } from '../../../common/api/use-action.js';
@@ -17,9 +17,9 @@ interface RolloutButtonsProps {
   readonly rollout: RolloutState;
 }
 
-/** The ways on and back of a gradual release, for those who may publish. */
+/** The ways on and back of a gradual release, for those who may change all its keys. */
 export function RolloutButtons({ scope, rollout }: RolloutButtonsProps): React.JSX.Element | null {
-  const may = useMay();
+  const mayDecide = useEditsAllOf(subjectOf(scope));
   const { release, stage, stages } = rollout;
   const isLast = stage + 1 === stages.length;
   const promotion = useAction(
@@ -29,7 +29,7 @@ export function RolloutButtons({ scope, rollout }: RolloutButtonsProps): React.J
   const choices = useAnswer(`${APPLICATION}/release-choices`, { path: scope }).data;
   const isWaiting = rollout.status === 'awaiting-promotion';
   const mayPromote = isWaiting || (choices && choices.requiredStrategy === undefined);
-  if (!may('editor', subjectOf(scope))) return null;
+  if (!mayDecide) return null;
   const abort = (): void =>
     openForm(`Abort release ${release}`, (close) => <AbortForm scope={scope} rollout={rollout} onDone={close} />);
   return (
