@@ -243,6 +243,18 @@ describe('a value without a mark', () => {
     ['BLOB_URL', 'https://blob.example/c?sv=2022&sig=Demo1Demo2Demo3%3D'],
     ['HASH_SALT', 'Demo1Demo2Demo3Demo4'],
     ['GCP_JSON', '{"installed": {"client_secret": "four"}}'],
+    ['DB_URL', 'postgres://app:ab/cd+ef@db/shop'],
+    ['AZURE_URL', 'postgres://app@shop:one@db/shop'],
+    ['ORACLE_URL', 'jdbc:oracle:thin:app/one@db:1521/shop'],
+    ['ODBC', 'Server = db; Password = one;'],
+    ['GIT_URL', 'https://Demo1Demo2Demo3Demo4@git.example/shop.git'],
+    ['OTEL_EXPORTER_OTLP_HEADERS', 'Authorization=Bearer Demo1Demo2Demo3Demo4'],
+    ['SERVICE_ROLE', 'eyJDemo1Demo2Demo3.eyJDemo4.Demo5'],
+    ['PASSWORD_DB', 'one'],
+    ['storepass', 'two'],
+    ['pwd', 415_000],
+    ['redis_pass', 123_456],
+    ['apiKey', 12_345_678],
     ['identity', '-----BEGIN EC PRIVATE KEY-----\nthree'],
   ])('is encrypted as the only value of a namespace: %s', async (name, value) => {
     await write(keyed, JSON.stringify({ [name]: value }));
@@ -253,6 +265,7 @@ describe('a value without a mark', () => {
     const values = {
       ...{ tokenTtl: 3600, passwordMinLength: 8, maxToken: 4096, requirePassword: true, USE_PASSWORD: 'false' },
       ...{ TOKEN_URL: 'https://login:8443/a@b', passwordFile: '/run/pw', cacheKey: 'carts', bypass: 'yes' },
+      ...{ rowsPerPass: 5000, token: 128_000, maxTotalToken: 10_000_000, PROFILE_URL: 'http://web:${PORT}/@me' },
       ...{ proxy_pass: 'http://web', password: '${DB_PASSWORD}', secret: '' },
       ...{ flagKey: 'new-checkout-2024-v2', sortKey: 'customerLastOrderTimestamp', COMMIT: '9f86d081884c7d659a2feaa0' },
       ...{ AWS_ACCESS_KEY_ID: 'DEMO4IOSFODNN7EXAMPLE', STRIPE_PUBLISHABLE_KEY: 'pk_demo_51Hq8LmZx2Vb7Nc4Tr9Wd' },

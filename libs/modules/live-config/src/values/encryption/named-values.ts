@@ -5,7 +5,7 @@ import { documentId, KEY_TABLE } from '../names.js';
 import { leavesOf } from '../tree.js';
 import type { EncryptableDocument } from './encrypted-document.js';
 import { isEncrypted } from './encrypted-value.js';
-import { isNumericPassword, looksSecret, mayLookSecret } from './secret-names.js';
+import { isNumericSecret, looksSecret, mayLookSecret } from './secret-names.js';
 
 export interface NamedValue extends WrittenScalar {
   /** The keys that have this value, such as `db.hosts.0`. A YAML alias gives one value several keys. */
@@ -65,7 +65,7 @@ export function isSecretByItself({ kind, label = '', names, text }: NamedValue):
   return (
     kind !== 'other' &&
     [...names, ...(label === '' ? [] : [label])].some((name) =>
-      (kind === 'string' ? looksSecret : isNumericPassword)(name, text),
+      (kind === 'string' ? looksSecret : isNumericSecret)(name, text),
     )
   );
 }
