@@ -35,7 +35,7 @@ export function conflictError(source: Source, conflicts: readonly Conflict[]): I
   const kind = source.isFolder ? 'folder' : 'file';
   const overlay = source.isFolder
     ? 'move the key to a file of another name, or remove it from one of the two'
-    : 'publish it with --document and a name that sorts later';
+    : 'publish it with --profile if only some subscribers should get it, or else with --document and a name that sorts later';
   const remedies = [
     ...(other === undefined ? [] : [`for an overlay, ${overlay}; after a rename, pass --renamed-from ${other}`]),
     ...(names === ''
@@ -64,6 +64,8 @@ function describeConflict(conflict: Conflict, kind: string): string {
       return `${key} is ${show(wanted)} in the ${kind}, but was changed elsewhere and is ${show(now)} now`;
     case 'deleted':
       return `${key} is deleted or moved in the ${kind}, but was changed elsewhere and is ${show(now)} now`;
+    case 'old-secret':
+      return `${key} has a secret that was replaced elsewhere, so that of the ${kind} may have been revoked`;
     case 'unreadable':
       return `${key} differs from the ${kind}, whose last version can no longer be read`;
   }

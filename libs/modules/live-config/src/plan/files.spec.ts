@@ -89,6 +89,32 @@ describe('a file', () => {
     expect(await values()).toEqual({ a: 1, b: 2 });
   });
 
+  it('brings a replaced secret back only by its name, even if it is reapplied', async () => {
+    const file = 'password: revoked\npool: 5';
+    await publish('web.yaml', file);
+    await set('password', 'fresh');
+    await set('pool', '9');
+    await expect(publish('web.yaml', file, { reapply: true })).rejects.toThrow(/revoked; pass --take password/u);
+    await publish('web.yaml', file, { reapply: true, keep: ['password'] });
+    expect(await values()).toEqual({ password: 'fresh', pool: 5 });
+    await publish('web.yaml', file, { reapply: true, take: ['password'] });
+    expect(await values()).toEqual({ password: 'revoked', pool: 5 });
+    await set('password', 'fresh');
+    await publish('web.yaml', 'password: newest\npool: 5', { reapply: true });
+    expect(await values()).toEqual({ password: 'newest', pool: 5 });
+  });
+
+  it.each([
+    ['application.yaml', 'application-test.yaml'],
+    ['application-test.yaml', 'application.yaml'],
+  ])("is refused if it would give the values of Spring's profile to everyone: %s, then %s", async (first, second) => {
+    await publish(first, 'a: 1');
+    await expect(publish(second, 'b: 1')).rejects.toThrow('publish application-test.yaml only with --profile test');
+    await publish(second, 'b: 1', { force: true });
+    await publish(second, 'b: 2');
+    expect(await values()).toEqual({ a: 1, b: 2 });
+  });
+
   it.each(['file', 'folder'])('keeps an edit, and deletes its keys, after it has become another %s', async (kind) => {
     const send = (main: string, more = {}): Promise<unknown> =>
       kind === 'file' ? publish('new.yaml', main, more) : apply({ main }, more);

@@ -28,7 +28,7 @@ import {
 } from './merge-keys.js';
 import { haveSameValues, withKeys, withSpellings } from './restore-keys.js';
 import { unlessUnreadable } from './secret-holders.js';
-import { checkIsNoNamesake, checkIsNoRename, checkIsSameSource } from './source-doubts.js';
+import { checkIsNoNamesake, checkIsNoRename, checkIsSameSource, checkMixesNoProfiles } from './source-doubts.js';
 import { describeSource, type Source } from './sources.js';
 import { sourcesInForce } from './supplies.js';
 import { findUndoneReleases, readUndoneChange, repeatedChanges, type UndoneChange } from './undone-changes.js';
@@ -69,6 +69,7 @@ export async function mergeFile(
     if (source.renames !== undefined || !(await isRemembered(each, last, state))) news.push(each.change!);
   if (!reapply) checkIsSameSource(source, all, last, state);
   if (!reapply) checkIsNoNamesake(source, all, last);
+  if (!force) for (const each of all) checkMixesNoProfiles(source, each);
   if (!reapply && !force) for (const each of all) checkIsNoRename(source, each, state);
   for (const each of reapply ? [] : all) await completeAncestorOf060(each, last, state);
   const { repeated, ...memory } = await findRepeated(source, last, all, { hasNews: news.length > 0, reapply }, state);

@@ -90,12 +90,12 @@ export interface MergeSides {
 
 export interface KeyConflict {
   readonly name: string;
-  readonly kind: 'changed' | 'deleted' | 'second-source' | 'unreadable';
+  readonly kind: 'changed' | 'deleted' | 'old-secret' | 'second-source' | 'unreadable';
 }
 
 /** The author's decisions. */
 export interface Resolution {
-  /** If true, the document becomes equal to the file, except for the keys that only other sources have. */
+  /** If true, the document becomes equal to the file, except for the keys that only other sources have, and for newer secrets. */
   readonly reapply: boolean;
   readonly sideOf: (name: string) => 'file' | 'present' | undefined;
 }
@@ -188,8 +188,14 @@ const RULES = [
   refuseCompound,
 ];
 
+/** A secret that someone has replaced since the file last changed it may have been revoked, so only its name brings it back. */
+function refuseOldSecret({ last, now, wanted }: Versions): Decision | undefined {
+  const isReplaced = wanted !== undefined && isSameValue(wanted, last) && !isSameValue(wanted, now);
+  return isReplaced && JSON.stringify(now ?? null).includes(ENCRYPT_MARK) ? 'old-secret' : undefined;
+}
+
 function decide(key: Versions, { reapply }: Resolution): Decision {
-  if (reapply) return handOverShared(key) ?? 'file';
+  if (reapply) return handOverShared(key) ?? refuseOldSecret(key) ?? 'file';
   for (const rule of RULES) {
     const decision = rule(key);
     if (decision !== undefined) return decision;

@@ -95,6 +95,26 @@ export function checkIsNoRename(source: Source, { entry, file, id, others, suppl
   }
 }
 
+const SPRING_FILE = /^application(?:-([\w.-]+))?\.(?:ya?ml|properties)$/u;
+
+/**
+ * Spring takes the profile of `application-test.yml` from its name, but Corral does not. Beside another of Spring's files, a new one would
+ * therefore give the values of its profile to every subscriber. @throws InvalidInputError
+ */
+export function checkMixesNoProfiles(source: Source, { entry, file, id, others }: Versions): void {
+  const own = SPRING_FILE.exec(nameOfSource(source.id));
+  if (own === null || entry !== undefined || file.document?.profile !== undefined) return;
+  for (const other of others.keys()) {
+    const beside = SPRING_FILE.exec(nameOfSource(other));
+    if (beside === null || beside[1] === own[1] || others.get(other)!.size === 0) continue;
+    const [name, profile] = own[1] === undefined ? beside : own;
+    throw new InvalidInputError(
+      `source ${own[0]}`,
+      `would share ${id} with ${beside[0]}, so every subscriber would get the values of the profile ${profile!}; publish ${name} only with --profile ${profile!}, or pass --force if all should get them`,
+    );
+  }
+}
+
 /** Returns the number that states the place of a file, as in `10-base.yaml`. The sections of a Spring file are in their own order. */
 const placeOf = ({ name }: EncryptableDocument): number => Number(/^\d+/u.exec(name)?.[0] ?? NaN);
 const isOrderStated = (weaker: EncryptableDocument, stronger: EncryptableDocument): boolean =>
