@@ -2,7 +2,7 @@ import { type Command, Option } from '@commander-js/extra-typings';
 import type { ConfigApi } from '@corral/api';
 import { FORMATS, sourceFormatOf } from '@corral/importers';
 import type { Scope } from '@corral/live-config';
-import { checkScope, describeScope } from '@corral/live-config/internal';
+import { checkScope, describeScope, SHARED_DOCUMENT } from '@corral/live-config/internal';
 import { writeFileSync } from 'node:fs';
 import { notes } from '../../command-line/command-table.js';
 import { Exit, ExitCode, UsageError } from '../../command.js';
@@ -10,7 +10,8 @@ import { outputOption, show } from '../../output/output-option.js';
 import { viaPlatform } from '../../platform/platform-options.js';
 import { problemIn } from '../../platform/with-api.js';
 import { tableOf } from '../../print-lines.js';
-import { keyFileOption, keyOf, ofScope, printWarnings } from './document-options.js';
+import { keyFileOption, ofScope, printWarnings, sharedOption } from './document-options.js';
+import { placeOfFile } from './place-of-file.js';
 import { readText } from './read-spec.js';
 import { isRejection, requireReleases, withStore, withWriterStore } from './with-store.js';
 
@@ -28,21 +29,23 @@ export function defineEncryption(parent: Command): void {
       'Encrypt the values of a file that a publish would encrypt, and those under an earlier key. The result is valid only as this document of this scope. Nothing is released.',
     )
     .argument('<file>', 'rewritten in place; - reads standard input and prints the result')
-    .option('--document <name>', 'the name under which it will be published', 'main')
+    .option('--document <name>', 'the name under which it will be published; main by default')
+    .addOption(sharedOption())
     .option('--profile <name>', 'the profile under which it will be published')
     .addOption(new Option('--format <format>', 'inferred from the file name by default').choices(FORMATS))
     .addOption(keyFileOption())
     .addHelpText('after', notes({ examples: ['corral config encrypt shop/web web.yaml --key-file keys.txt'] }))
-    .action(async (scope, file, { document, format: given, profile, ...options }) => {
+    .action(async (scope, file, { document, format: given, profile, shared, ...options }) => {
       const format = given ?? (file === '-' ? 'yaml' : sourceFormatOf(file));
       if (format === 'env' || format === 'toml') {
         throw new UsageError(
           `${file} is converted when it is published, so it cannot be encrypted before; use YAML, JSON or properties`,
         );
       }
+      const key = placeOfFile(file, scope, { document: shared ? SHARED_DOCUMENT : document, profile });
       const before = await readText(file);
       const { content, warnings } = await withStore(options, (store) =>
-        store.encryptDocument({ ...checkScope(scope), ...keyOf(document, profile), format, content: before }),
+        store.encryptDocument({ ...checkScope(scope), ...key, format, content: before }),
       );
       printWarnings(warnings);
       if (file === '-') return void process.stdout.write(content);

@@ -1,9 +1,9 @@
 import { sourceFormatOf } from '@corral/importers';
-import type { DesiredScope, Scope } from '@corral/live-config';
+import type { DesiredScope, DocumentKey, Scope } from '@corral/live-config';
 import { documentId, type StoredDocument } from '@corral/live-config/internal';
 import { describeSystemError } from '@corral/primitives';
 import { readdirSync } from 'node:fs';
-import { extname, join, parse } from 'node:path';
+import { extname, join, normalize, parse, sep } from 'node:path';
 import { CommandFailedError } from '../../../command.js';
 import { readTextFile } from '../../../read-text-file.js';
 
@@ -15,6 +15,14 @@ const MERGED = '_merged';
 /** Where `corral config export` writes a document of a namespace: `web/main.yaml`, `web/eu/main.yaml`, `_defaults/main.yaml`. */
 export const exportPathOf = (scope: Scope, document: Pick<StoredDocument, 'format' | 'name' | 'profile'>): string =>
   `${scope.application ?? DEFAULTS}/${documentId(document)}.${document.format === 'text' ? 'txt' : document.format}`;
+
+/** Returns the document that `apply` would make of a file, if its path fits the layout for that scope. */
+export function documentInFolder(path: string, application = DEFAULTS): DocumentKey | undefined {
+  const { dir, name } = parse(normalize(path));
+  const [parent, grandparent] = dir.split(sep).reverse();
+  if (parent === application) return { name };
+  return grandparent === application ? { name, profile: parent } : undefined;
+}
 
 /** Where it writes a JSON Schema: `web/_schemas/main.json`. */
 export const schemaPathOf = ({ application = DEFAULTS }: Scope, name: string): string =>
