@@ -24,6 +24,10 @@ export function commandsSuite(stage: InterfaceStage): void {
       expect(await warningOf(`${namespace}/princing`)).toBe('');
       expect(await warningOf(`${namespace}/search`)).toBe('');
       expect(await warningOf(`${namespace}s/pricing`)).toContain('the same scope in another namespace');
+      await warningOf(`${namespace}/till-of-the-${way}`);
+      expect(await warningOf(`till-of-the-${way}`)).toContain(`write ${namespace}/till-of-the-${way}`);
+      await text(`config set till-of-the-${way} n=1 --force`);
+      await text(`config set till-of-the-${way} n=2`);
     });
 
     it('names the values that would arrive as something else, and refuses an empty file', async () => {

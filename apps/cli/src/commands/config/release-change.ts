@@ -1,7 +1,7 @@
 import { Option } from '@commander-js/extra-typings';
 import type { ConfigApi, RequestOf } from '@corral/api';
 import type { ReleasePlan, ReleaseResult } from '@corral/live-config';
-import { checkScope } from '@corral/live-config/internal';
+import { checkScope, describeScope } from '@corral/live-config/internal';
 import { CommandFailedError, ExitCode } from '../../command.js';
 import { hostOf } from '../../host/system-host.js';
 import { show } from '../../output/output-option.js';
@@ -47,10 +47,27 @@ export function requestOf(scope: string, flags: ChangeFlags, change: Partial<Req
 export async function releaseChange(scope: string, flags: ChangeFlags, change: Partial<Request>): Promise<void> {
   // `withStore` reports the library's errors, so the scope and the stages are parsed inside it.
   const request = (): Request => requestOf(scope, flags, change);
+  if (!scope.includes('/') && flags.force !== true)
+    await withStore(flags, (store) => checkIsNoApplication(store, scope));
   const atMs = flags.at === undefined ? undefined : await dueTimeOf(flags.at, flags);
   if (atMs !== undefined && flags.dryRun !== true) return schedule(flags, request, atMs);
   const result = await withStore(flags, (store) => publishOrPlan(store, flags, request()));
   await printRelease(flags, scope, result);
+}
+
+/**
+ * `cart` in place of `shop/cart` would create a namespace, and its release would succeed without reaching anyone. A caller who may not list
+ * scopes is left to the checks of the release. @throws CommandFailedError
+ */
+async function checkIsNoApplication(store: ConfigApi, name: string): Promise<void> {
+  const { namespaces } = await store.namespaces({}).catch(() => ({ namespaces: [name] }));
+  if (namespaces.includes(name)) return;
+  const { scopes } = await store.scopes({}).catch(() => ({ scopes: [] }));
+  const meant = scopes.find(({ scope }) => scope.application === name)?.scope;
+  if (meant === undefined) return;
+  throw new CommandFailedError(
+    `there is no namespace ${name}; for the application, write ${describeScope(meant)}, or create the namespace with --force`,
+  );
 }
 
 /** The library for time zones is loaded only here, because every other command would start later for it. */
