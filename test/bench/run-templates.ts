@@ -127,7 +127,7 @@ async function startSupervisor(server: string, directory: string, ends: Cleanup)
       '--port',
       `${port}`,
       '--check',
-      '/health',
+      `http://127.0.0.1:${port}/health`,
       '--config',
       'shop/web',
     ],

@@ -28,8 +28,10 @@ export function readinessSuite(stage: CliStage): void {
         });
         return stage.pass(8000);
       };
-      await setHealthy(true);
+      stage.listeners.delete(1);
       stage.start(via, `run --service ${scene.name} --id a --address 127.0.0.1 --port 1 -- app`, 'team');
+      await stage.pass(1000);
+      await setHealthy(true);
       await stage.becomes(scene.statuses, 'a UP');
       return setHealthy;
     }

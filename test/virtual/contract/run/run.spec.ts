@@ -580,6 +580,18 @@ describe('corral run', () => {
     });
   });
 
+  it('does not register another process that answers on its port, and waits for it to stop', async () => {
+    stage.listeners.set(PORTS.a, () => undefined);
+    const refused = serve('platform', 'a');
+    await stage.pass(31_000);
+    expect([await stage.exitOf(refused), refused.processes]).toEqual([125, []]);
+    expect(refused.stderr).toContain(`another process answers on port ${PORTS.a}`);
+    serve('platform', 'a');
+    await stage.pass(10_000);
+    stage.listeners.delete(PORTS.a);
+    await registered('a UP');
+  });
+
   it('stops if its token may not register', async () => {
     const denied = stage.start(
       'platform',

@@ -92,6 +92,7 @@ export function runOptionsOf(flags: RunFlags, words: readonly string[], place: P
     caller: { name: id, host: place.host, service },
     instance: lane === undefined ? (isGuest() ? undefined : instance) : instance && placeInLane(instance, lane),
     check: checkOf(flags, place.address),
+    checkedPort: command && service !== undefined && checksPort(flags) ? port : undefined,
     // gunicorn opens its port before its workers load the application, and keeps it open while they are replaced.
     loadCheck:
       isCheckedByTcp && runsGunicorn({ command, confirm: asked }) ? checkOf(flags, place.address, true) : undefined,
@@ -173,6 +174,9 @@ function checkCombination(flags: RunFlags, hasCommand: boolean, files: readonly 
   const fault = faults.find(([isFaulty]) => Boolean(isFaulty));
   if (fault !== undefined) throw new UsageError(fault[1]);
 }
+
+const checksPort = ({ check = 'tcp', checkCommand }: RunFlags): boolean =>
+  checkCommand === undefined && check !== 'none' && !isUrl(check);
 
 /** The check goes to the registered address, so it also fails for a program that listens only on another one. */
 function checkOf(flags: RunFlags, registered: string, untilAccepted = false): Probe | undefined {

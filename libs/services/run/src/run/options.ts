@@ -135,6 +135,8 @@ export interface RunOptions {
   readonly instance?: (InstanceSpec & { readonly id: string }) | undefined;
   /** The health check of the process. Without one, the process is healthy while it runs. */
   readonly check?: Probe | undefined;
+  /** The port at which `check` tests a service that is started here. Nothing else may answer there before the start. */
+  readonly checkedPort?: number | undefined;
   /** Must pass too after a start or a reload, if `check` cannot see the program load. Later it would take a busy program for a sick one. */
   readonly loadCheck?: Probe | undefined;
   readonly config?: ConfigSpec | undefined;

@@ -12,6 +12,7 @@ import { isKeyboardSignal } from '../process/signals.js';
 import type { ProcessExit } from '../process/supervised-process.js';
 import { Delivery } from './delivery.js';
 import { RunFailedError } from './errors.js';
+import { awaitFreePort } from './free-port.js';
 import { KeptKeys } from './kept-keys.js';
 import { stopSignalsOf } from './known-programs.js';
 import type { Companion, ConfigSpec, RunOptions } from './options.js';
@@ -33,6 +34,8 @@ const COMPANION_POLL_MS = 100;
 /** The life cycle of one `corral run`: start, wait for a reason to stop, shut down gracefully. */
 export class Run {
   readonly #options: RunOptions;
+  /** The check as it was given, without those of the companions. */
+  readonly #programCheck: Probe | undefined;
   readonly #staleness: StalenessLog;
   readonly #clock: HostClock;
   readonly #sharesTerminal: boolean;
@@ -60,6 +63,7 @@ export class Run {
     const { check, companions = [] } = options;
     const own: Probe | undefined = check && ((signal) => this.#check(check, signal));
     this.#options = { ...options, check: withCompanions(own, companions) };
+    this.#programCheck = check;
     this.#isServer = (options.check ?? options.instance) !== undefined;
     this.#incarnation = options.incarnation ?? this.#newIncarnation();
     this.#staleness = new StalenessLog(options.logger);
@@ -108,6 +112,7 @@ export class Run {
     const { config, localCopy, once, timing } = this.#options;
     const { signal } = this.#stopping;
     const delivery = (this.#delivery = await this.#assemble());
+    await awaitFreePort({ ...this.#options, check: this.#programCheck }, signal);
     if (signal.aborted) return;
     await this.#startCompanions();
     if (signal.aborted) return;
