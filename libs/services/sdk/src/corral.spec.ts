@@ -56,7 +56,8 @@ it('does not start on a mistyped scope or profile, but on a new one', async () =
   await kit.publish('shop/pricing', { db: 'prod' }, { profile: 'production' });
   for (const scope of ['shop/pricng', 'shpo/pricing'])
     await expect(corral.config(scope)).rejects.toThrow('misspelling of shop/pricing');
-  await expect(corral.config('shop/pricing', { profiles: ['Production'] })).rejects.toThrow('of production');
+  for (const profile of ['Production', 'prod'])
+    await expect(corral.config('shop/pricing', { profiles: [profile] })).rejects.toThrow('of production');
   expect((await corral.config('shop/pricing-eu')).current).toEqual({});
   expect((await corral.config('shop/pricing', { profiles: ['staging'] })).current).toEqual({ db: 'dev' });
 });

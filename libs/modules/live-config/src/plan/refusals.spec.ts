@@ -8,7 +8,7 @@ import type { ReleaseRequest, ReleaseResult } from '../records/types.js';
 import { client, stage, store } from '../store-stage.fake.js';
 import type { SourceFormat } from '../values/documents.js';
 import { KeyRing } from '../values/encryption/key-ring.js';
-import { checkScope, isSlipOf } from '../values/names.js';
+import { checkScope, isMisspeltProfile, isSlipOf } from '../values/names.js';
 
 const request = (
   content: string,
@@ -86,8 +86,8 @@ describe('an edit', () => {
     await edit('a', 'prod');
     await stage.run(stage.subscribe(client, { profiles: ['staging'] }).started());
     await stage.pass(1000);
-    await expect(edit('a', 'prdo')).rejects.toThrow('from prod;');
-    await expect(edit('a', 'stagign')).rejects.toThrow('from staging;');
+    await expect(edit('a', 'prdo')).rejects.toThrow('of prod;');
+    await expect(edit('a', 'stagign')).rejects.toThrow('of staging;');
     for (const profile of ['staging', 'prod2', 'eu', 'us', 'preprod']) await edit('a', profile);
     await edit('a', 'prd', true);
     await edit('b', 'prd');
@@ -184,6 +184,11 @@ it('refuses a mistyped scope, and creates a new one', async () => {
   expect(slips.filter((name) => isSlipOf(name, 'billing'))).toEqual(slips.slice(0, 4));
   const regions = ['shpo-us', 'shopus', 'shop-uk', 'shop-aus', 'shop-su'];
   expect(regions.filter((name) => isSlipOf(name, 'shop-us'))).toEqual(regions.slice(0, 2));
+});
+
+it('takes another spelling of an environment for a misspelt profile, but not a sibling', () => {
+  const names = ['production', 'Production', 'prd', 'prod', 'prod-eu', 'prod2', 'preprod', 'dev', 'products'];
+  expect(names.filter((name) => isMisspeltProfile(name, 'prod'))).toEqual(names.slice(0, 3));
 });
 
 it('refuses a misspelt flag, also among many, but not a sibling or a file that knows both names', async () => {

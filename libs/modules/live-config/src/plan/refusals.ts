@@ -10,7 +10,7 @@ import { hasEmptyShare } from '../values/flags/definition.js';
 import { namesQuantity } from '../values/keys/key-names.js';
 import { wordsOf } from '../values/keys/near-misses.js';
 import type { KeyEdit } from '../values/keys/types.js';
-import { documentId, isSlipOf, type Scope } from '../values/names.js';
+import { documentId, isMisspeltProfile, type Scope } from '../values/names.js';
 import { REMOVE_MARK } from '../values/removals.js';
 import { type ConfigValue, isTree, leavesOf } from '../values/tree.js';
 import { isDocumentMask } from './draft.js';
@@ -133,11 +133,11 @@ export async function checkEditsAreMeant(
     ...(edited?.profilesInUse.flat() ?? []),
   ]);
   for (const profile of new Set(edits.flatMap((edit) => (edit.unset === true ? [] : (edit.profile ?? []))))) {
-    const slip = !profiles.has(profile) && [...profiles].find((each) => isSlipOf(profile, each));
+    const slip = !profiles.has(profile) && [...profiles].find((each) => isMisspeltProfile(profile, each));
     if (slip)
       throw new InvalidInputError(
         `profile ${profile}`,
-        `is new, and differs by one letter from ${slip}; correct the name, or create it with --force`,
+        `is new, and looks like a misspelling of ${slip}; correct the name, or create it with --force`,
       );
   }
   const newNames = edits.filter((_edit, index) => isNewKey(index)).map(({ name }) => name);

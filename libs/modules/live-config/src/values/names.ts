@@ -164,5 +164,20 @@ export function isSlipOf(name: string, known: string): boolean {
   return a.length + b.length === 1 || (a.length === 2 && b === `${a[1]}${a[0]}`);
 }
 
+/** Teams and frameworks spell one environment in these ways: Spring's profile is often `prod`, and `NODE_ENV` is `production`. */
+const ENVIRONMENT_SPELLINGS: readonly (readonly string[])[] = [
+  ['prod', 'production', 'prd'],
+  ['dev', 'development', 'develop'],
+  ['stage', 'staging', 'stg'],
+  ['test', 'testing'],
+];
+
+/** Whether a profile is probably meant to be the known one. */
+export function isMisspeltProfile(name: string, known: string): boolean {
+  const areOneEnvironment = (spellings: readonly string[]): boolean =>
+    spellings.includes(name.toLowerCase()) && spellings.includes(known.toLowerCase());
+  return name !== known && (isSlipOf(name, known) || ENVIRONMENT_SPELLINGS.some(areOneEnvironment));
+}
+
 const wordAround = (name: string, at: number): string =>
   /[^-.]*$/u.exec(name.slice(0, at))![0] + /^[^-.]*/u.exec(name.slice(at))![0];

@@ -4,7 +4,7 @@
  */
 import type { Api } from '@corral/api';
 import type { ConfigTree, Scope } from '@corral/live-config';
-import { activeProfilesIn, describeScope, isSlipOf } from '@corral/live-config/internal';
+import { activeProfilesIn, describeScope, isMisspeltProfile, isSlipOf } from '@corral/live-config/internal';
 import { linkSignals, type Timers, withLimit } from '@corral/timing';
 import type { Ports } from '../ports/ports.js';
 import { ConfigUsageError } from './config-errors.js';
@@ -33,7 +33,7 @@ interface Reader {
 }
 
 /**
- * Refuses a scope or a profile that has no configuration, and differs by one slip from one that has. It also refuses a process that must
+ * Refuses a scope or a profile that has no configuration, and looks like a misspelling of one that has. It also refuses a process that must
  * name Spring's active profile. What the process cannot read, as in an outage or with a narrow token, refuses nothing.
  * @throws ConfigUsageError
  */
@@ -87,7 +87,7 @@ async function findProfileSlip(reader: Reader, own: Subscribed, first: FirstRele
   if (profiles.every((profile) => stored.includes(profile))) return undefined;
   stored.push(...((await profilesOf({ namespace }, first.defaultsRelease).catch(none)) ?? []));
   for (const profile of profiles.filter((each) => !stored.includes(each))) {
-    const meant = stored.find((each) => isSlipOf(profile, each) && !profiles.includes(each));
+    const meant = stored.find((each) => isMisspeltProfile(profile, each) && !profiles.includes(each));
     if (meant !== undefined)
       return `the profile ${profile} has no values, and looks like a misspelling of ${meant}; correct the name, or set a value for it with --force`;
   }
