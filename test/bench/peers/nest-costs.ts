@@ -28,6 +28,7 @@ class Prices {
 }
 
 class Response extends EventEmitter {
+  readonly req = { headers: { 'user-agent': 'bench' }, httpVersionMajor: 1, url: '/price' };
   readonly headersSent = true;
   readonly writableEnded = true;
   readonly statusCode = 200;
@@ -38,7 +39,7 @@ function requestNs(server: EventEmitter, prices: Prices): number {
   let sum = 0;
   for (let count = 0; count < REQUESTS; count += 1) {
     const response = new Response();
-    server.emit('request', { headers: { 'user-agent': 'bench' }, httpVersionMajor: 1, url: '/price' }, response);
+    server.emit('request', response.req, response);
     sum += prices.discount;
     response.emit('close');
   }
