@@ -21,7 +21,7 @@ async function measureHandover(kind: ServerKind, options: BenchOptions): Promise
   }
 }
 
-/** Measures the planner, and workers on both servers. There is nothing in Apache ZooKeeper to compare with; docs/reference/performance.md has Apache Helix. */
+/** Measures the planner, and workers on both servers. There is nothing in Apache ZooKeeper to compare with; `helix/run.sh` measures Apache Helix. */
 export async function measureSharding(options: BenchOptions, progress: (line: string) => void): Promise<Figure[]> {
   progress('sharding: plans for 10,000 shards on 100 workers');
   const result = await runProgram<ShardPlansResult>('shard-plans', [], options.nodeArguments);
