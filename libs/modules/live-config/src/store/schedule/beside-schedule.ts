@@ -23,7 +23,7 @@ type Request = Pick<ReleaseRequest, 'edits'>;
 /** What a change does to the keys and the settings of flags. */
 interface Effect {
   readonly changed: readonly DocumentKeyName[];
-  /** It asks for the value that these have already. */
+  /** The change gives these keys the values that they have already. */
   readonly repeated: readonly DocumentKeyName[];
 }
 
